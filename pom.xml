@@ -92,7 +92,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-cli.version>1.11.0</commons-cli.version>
     <errorprone.version>2.54.0</errorprone.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.0</jackson.version>
     <jetty.version>12.1.16</jetty.version>
     <jeromq.version>0.6.0</jeromq.version>
     <jline.version>4.7.1</jline.version>
@@ -119,7 +119,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -145,8 +145,7 @@
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.zeromq</groupId><artifactId>jeromq</artifactId><version>${jeromq.version}</version></dependency>
-      <!-- Version 5 needs Jackson 3. -->
-      <dependency><groupId>com.github.victools</groupId><artifactId>jsonschema-generator</artifactId><version>4.38.0</version></dependency>
+      <dependency><groupId>com.github.victools</groupId><artifactId>jsonschema-generator</artifactId><version>5.0.0</version></dependency>
       <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><version>2.1.49</version></dependency>
       <dependency><groupId>de.siegmar</groupId>
         <artifactId>fastcsv</artifactId>

@@ -13,7 +13,7 @@
   <name>Millrace notices: the licences and the SBOM of the package</name>
   <dependencies>
     <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <groupId>tools.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-toml</artifactId>
     </dependency>
     <!-- A test examines the jars that this module gathers. -->

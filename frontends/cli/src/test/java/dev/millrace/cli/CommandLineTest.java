@@ -2,7 +2,6 @@ package dev.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.cli.Shell.Outcome;
 import dev.millrace.cli.command.NodeAccess;
 import dev.millrace.client.Admin.Finding;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 final class CommandLineTest {
   @TempDir Path folder;
@@ -255,7 +255,7 @@ final class CommandLineTest {
   void showsControlCharactersSafely() {
     shell.store("box", "evil\u001b[2J\nline\u202e", "x");
     assertThat(shell.run("ls", "box").out()).endsWith("  evil\\x1b[2J\\x0aline\\u202e\n");
-    assertThat(shell.run("ls", "box", "--json").json().get(0).get("key").asText())
+    assertThat(shell.run("ls", "box", "--json").json().get(0).get("key").asString())
         .isEqualTo("evil\u001b[2J\nline\u202e");
     assertThat(shell.run("stat", "box/no\nsuch").err().lines()).hasSize(1);
   }
@@ -263,7 +263,7 @@ final class CommandLineTest {
   @Test
   void removesByMarkerAndRestores() {
     shell.store("box", "a", "first");
-    String first = shell.run("stat", "box/a", "--json").json().get("version").asText();
+    String first = shell.run("stat", "box/a", "--json").json().get("version").asString();
     assertThat(shell.run("rm", "box/a", "--json").json().get(0).get("deleteMarker").asBoolean())
         .isTrue();
     assertThat(shell.run("stat", "box/a").status()).isEqualTo(1);
@@ -299,7 +299,7 @@ final class CommandLineTest {
     shell.run("mb", "other");
     assertThat(shell.run("cp", "box/p/a", "mr://other").out())
         .isEqualTo("copied mr://box/p/a to mr://other/a\n");
-    assertThat(shell.run("cp", "box/p/a", "other/b", "--json").json().get("key").asText())
+    assertThat(shell.run("cp", "box/p/a", "other/b", "--json").json().get("key").asString())
         .isEqualTo("b");
     assertThat(shell.stored("other", "a")).isEqualTo("content");
     assertThat(shell.stored("other", "b")).isEqualTo("content");
@@ -424,7 +424,7 @@ final class CommandLineTest {
     assertThat(json.get("complete").asBoolean()).isFalse();
     assertThat(json.get("sandbox")).hasSize(3);
     assertThat(json.get("sandbox").get(0).get("remedy").isNull()).isTrue();
-    assertThat(json.get("sandbox").get(1).get("remedy").asText()).isEqualTo(remedy);
+    assertThat(json.get("sandbox").get(1).get("remedy").asString()).isEqualTo(remedy);
   }
 
   @Test

@@ -2,8 +2,6 @@ package dev.millrace.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.base.Limits;
 import dev.millrace.cli.command.BackupReader;
 import dev.millrace.cli.command.NodeAccess;
@@ -24,7 +22,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +35,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Types commands at a Millrace in memory.
 public final class Shell implements NodeAccess, Terminal.Interrupts {
@@ -46,8 +46,8 @@ public final class Shell implements NodeAccess, Terminal.Interrupts {
     public JsonNode json() {
       try {
         return new ObjectMapper().readTree(out);
-      } catch (IOException e) {
-        throw new UncheckedIOException(out, e);
+      } catch (JacksonException e) {
+        throw new AssertionError("not JSON: " + out, e);
       }
     }
   }

@@ -1,9 +1,5 @@
 package dev.millrace.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.millrace.client.access.Permission;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.operation.Operation;
@@ -16,6 +12,10 @@ import dev.millrace.http.Route;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Generates the OpenAPI 3.1 document that describes the HTTP API. There are two kinds of route:
 ///
@@ -175,8 +175,8 @@ final class OpenApi {
   private static ObjectNode extractParameter(String name, String location, ObjectNode request) {
     JsonNode schema = request.withObjectProperty("properties").remove(name);
     ArrayNode required = request.withArrayProperty("required");
-    boolean needed = required.valueStream().anyMatch(it -> it.asText().equals(name));
-    required.removeIf(it -> it.asText().equals(name));
+    boolean needed = required.valueStream().anyMatch(it -> it.asString("").equals(name));
+    required.removeIf(it -> it.asString("").equals(name));
     return parameter(
         name, location, needed || location.equals("path"), schema == null ? string() : schema);
   }

@@ -3,8 +3,6 @@ package dev.millrace.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toSet;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Jobs.JobRequest;
@@ -22,7 +20,6 @@ import dev.millrace.sql.QueryText;
 import dev.millrace.sql.ResultFormat;
 import dev.millrace.tables.InvalidTextException;
 import dev.millrace.tables.TextFile;
-import java.io.IOException;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Locale;
@@ -32,6 +29,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// Converts the body of a SQL request into a job request.
 final class SqlRequests {
@@ -99,7 +100,7 @@ final class SqlRequests {
   }
 
   private static void requireFewTokens(byte[] body) {
-    try (JsonParser parser = JSON.createParser(body)) {
+    try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), body)) {
       for (int count = 0; parser.nextToken() != null; count++) {
         if (count == MAX_TOKENS) {
           throw new MillraceException(
@@ -108,7 +109,7 @@ final class SqlRequests {
                   .formatted(MAX_TOKENS));
         }
       }
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw MillraceException.invalid(
           "body: not valid JSON: correct it, or send the query alone as text/plain", e);
     }

@@ -3,10 +3,6 @@ package dev.millrace.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.BearerToken;
@@ -23,6 +19,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// A server, and a client that checks each exchange against the server's own `openapi.json`.
 final class DescribedApi implements AutoCloseable {
@@ -107,11 +107,12 @@ final class DescribedApi implements AutoCloseable {
         declared
             .get("parameters")
             .valueStream()
-            .filter(it -> it.get("in").asText().equals("header"))
+            .filter(it -> it.get("in").asString().equals("header"))
             .toList();
-    assertThat(known).map(it -> it.get("name").asText()).containsAll(sent);
+    assertThat(known).map(it -> it.get("name").asString()).containsAll(sent);
     assertThat(known)
-        .allMatch(it -> !it.get("required").asBoolean() || sent.contains(it.get("name").asText()));
+        .allMatch(
+            it -> !it.get("required").asBoolean() || sent.contains(it.get("name").asString()));
   }
 
   /// The body must be valid, and the server must refuse it without any of its required fields.
@@ -126,8 +127,8 @@ final class DescribedApi implements AutoCloseable {
     JsonNode value = JSON.readTree(body.isEmpty() ? "{}" : body);
     assertThat(check.problems(schema, value)).as("request to %s", target).isEmpty();
     for (JsonNode field : schema.path("required")) {
-      ObjectNode without = value.deepCopy();
-      without.remove(field.asText());
+      ObjectNode without = value.deepCopy().asObject();
+      without.remove(field.asString());
       HttpResponse<String> refusal =
           send(method, target, without.toString(), "Content-Type", ApiNames.JSON);
       assertThat(refusal.statusCode()).as("%s without %s", target, field).isEqualTo(400);

@@ -3,8 +3,6 @@ package dev.millrace.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.client.api.BearerToken;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.SwaggerParseResult;
@@ -12,6 +10,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 final class OpenApiTest {
   @Test
@@ -36,7 +36,7 @@ final class OpenApiTest {
       assertThat(add.get("required")).hasToString("[\"name\",\"role\"]");
       assertThat(add.at("/properties/role/enum")).hasToString("[\"administrator\",\"user\"]");
       JsonNode grant = paths.at("/~1api~1v1~1users~1{name}~1grant/post");
-      assertThat(grant.at("/parameters/0/in").asText()).isEqualTo("path");
+      assertThat(grant.at("/parameters/0/in").asString()).isEqualTo("path");
       assertThat(grant.at("/requestBody/content/application~1json/schema/properties/bucket"))
           .hasToString("{\"type\":\"string\"}");
     }

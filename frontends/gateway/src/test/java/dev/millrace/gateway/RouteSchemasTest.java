@@ -3,8 +3,6 @@ package dev.millrace.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.ErrorMessage;
@@ -50,6 +48,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Holds the schemas of the routes that bypass `Millrace.call` to what these routes do.
 ///
@@ -144,7 +144,7 @@ final class RouteSchemasTest {
     api.call("GET /buckets");
     String file = ObjectHeaders.file(FakePlans.VERSION.file());
     JsonNode first = api.call("PUT /objects/data?key=a text", ApiNames.FILE_ATTRIBUTES, file);
-    String version = first.get("version").asText();
+    String version = first.get("version").asString();
     api.call("GET /stat/data?key=a");
     api.call("GET /objects/data?key=a");
     api.call("GET /objects/data?key=a", "Range", "bytes=1-2");
@@ -154,7 +154,7 @@ final class RouteSchemasTest {
         json(
             "POST /copy {'source':{'bucket':'data','key':'a','version':'%s'},".formatted(version)
                 + "'bucket':'data','key':'c','file':{}}"));
-    String marker = api.call("DELETE /objects/data?key=a").get("version").asText();
+    String marker = api.call("DELETE /objects/data?key=a").get("version").asString();
     api.call("GET /versions/data?key=a");
     api.call("GET /versions/data?key=a&limit=1");
     api.call("POST /restore/data?key=a&version=" + version + "&current=" + marker);
@@ -178,7 +178,7 @@ final class RouteSchemasTest {
             new BucketName("paused"),
             new StoragePolicy.Replicated(1),
             BucketSettings.VERSIONED.with(BucketSettings.Versioning.SUSPENDED)));
-    String version = api.call("PUT /objects/paused?key=a text").get("version").asText();
+    String version = api.call("PUT /objects/paused?key=a text").get("version").asString();
     api.call("GET /stat/paused?key=a");
     api.call("GET /list/paused");
     api.call("GET /versions/paused?key=a");
@@ -192,7 +192,7 @@ final class RouteSchemasTest {
   private void callTransfers(DescribedApi api) throws Exception {
     fake.plans = Optional.of(new FakePlans());
     String plan =
-        "POST /plans/" + api.call("PUT /objects/data?key=a&plan=true").get("plan").asText();
+        "POST /plans/" + api.call("PUT /objects/data?key=a&plan=true").get("plan").asString();
     var position = new ChunkPosition(0, 0, 3, true, true);
     api.call(plan + "/place " + text(PlanJson.of(position, Set.of(FakeCluster.NODE))));
     api.call(
@@ -242,7 +242,9 @@ final class RouteSchemasTest {
             "{'query':'select ?','parameters':[1],'answers':['units=skip'],'fresh':true,"
                 + "'memoryBytes':100000000,'scratchBytes':1,'outputBytes':1,'timeMillis':1}");
     String id =
-        api.call("POST /sql?wait=0 " + query, "Content-Type", ApiNames.JSON).at("/job/id").asText();
+        api.call("POST /sql?wait=0 " + query, "Content-Type", ApiNames.JSON)
+            .at("/job/id")
+            .asString();
     api.call("GET /sql/" + id + "?wait=0");
     fake.jobs.end(JobId.parse(id), JobState.SUCCEEDED, Optional.empty());
     api.call("GET /sql/" + id);
@@ -259,7 +261,7 @@ final class RouteSchemasTest {
     fake.catalog.execute(
         new CatalogCommand.CreateBucket(BucketName.PROGRAMS, new StoragePolicy.Replicated(1)));
     api.call(json("POST /jobs {'program':{'command':'echo $a'},'rows':[{'a':'1'}]}"));
-    String id = api.call("POST /jobs " + FULL_JOB).at("/job/id").asText();
+    String id = api.call("POST /jobs " + FULL_JOB).at("/job/id").asString();
     JobRequest request = fake.jobs.requested.orElseThrow();
     api.call("POST /jobs " + text(JobJson.of(request)));
     String job = "/jobs/" + id;

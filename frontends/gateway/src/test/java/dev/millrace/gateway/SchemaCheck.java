@@ -1,6 +1,5 @@
 package dev.millrace.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /// Validates JSON against the schemas of the API, and remembers which fields it has seen.
 ///
@@ -84,8 +84,8 @@ final class SchemaCheck {
       JsonNode schema, JsonNode value, String at, Set<Field> seen) {
     JsonNode type = schema.get("type");
     String actual = typeOf(value);
-    if (!type.asText().equals(actual)
-        && type.valueStream().noneMatch(one -> one.asText().equals(actual))) {
+    if (!type.asString("").equals(actual)
+        && type.valueStream().noneMatch(one -> one.asString().equals(actual))) {
       return List.of(at + ": " + actual + " instead of " + type);
     }
     if ((schema.has("enum") && schema.get("enum").valueStream().noneMatch(value::equals))
@@ -105,8 +105,8 @@ final class SchemaCheck {
       JsonNode schema, JsonNode value, String at, Set<Field> seen) {
     List<String> problems = new ArrayList<>();
     for (JsonNode name : schema.path("required")) {
-      if (!value.has(name.asText())) {
-        problems.add(at + "." + name.asText() + ": required, but missing");
+      if (!value.has(name.asString())) {
+        problems.add(at + "." + name.asString() + ": required, but missing");
       }
     }
     JsonNode properties = schema.path("properties");

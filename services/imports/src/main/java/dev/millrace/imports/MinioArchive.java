@@ -1,6 +1,5 @@
 package dev.millrace.imports;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.MinioUserOperations.MinioGroup;
@@ -26,6 +25,7 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
+import tools.jackson.databind.JsonNode;
 
 /// The users, groups, policies and service accounts in the ZIP file that MinIO's `mc admin cluster
 /// iam export` creates.
@@ -101,7 +101,7 @@ public record MinioArchive(
     private MinioUser user(String name, JsonNode user, JsonNode mapping, JsonNode groups) {
       return new MinioUser(
           name,
-          user.path("secretKey").asText(""),
+          user.path("secretKey").asString(""),
           enabled(user),
           policiesOf("user '" + name + "'", mapping),
           groups
@@ -111,33 +111,33 @@ public record MinioArchive(
                       .getValue()
                       .path("members")
                       .valueStream()
-                      .anyMatch(it -> it.asText().equals(name)))
+                      .anyMatch(it -> it.asString("").equals(name)))
               .map(Map.Entry::getKey)
               .toList());
     }
 
     private static ServiceAccount serviceAccount(String id, JsonNode key, JsonNode users) {
-      String parent = key.path("parent").asText("");
+      String parent = key.path("parent").asString("");
       JsonNode policy = key.path("sessionPolicy");
       // A service account is an access key that belongs to a user, its parent. It has all of the
       // parent's permissions if its own policy is absent, or has neither a version nor statements.
       boolean inheritsParentPolicies =
           !key.hasNonNull("sessionPolicy")
               || (policy.isObject()
-                  && policy.path("Version").asText().isEmpty()
+                  && policy.path("Version").asString("").isEmpty()
                   && !policy.hasNonNull("Statement"));
       // MinIO writes the year 1 or 1970 for a key that never expires.
       Optional<Long> end =
-          Optional.of(key.path("expiration").asText(""))
+          Optional.of(key.path("expiration").asString(""))
               .filter(it -> !it.isEmpty())
               .map(it -> OffsetDateTime.parse(it).toInstant().toEpochMilli())
               .filter(millis -> millis > 0);
       return new ServiceAccount(
           id,
-          key.path("secretKey").asText(""),
+          key.path("secretKey").asString(""),
           parent,
           /* ofUser= */ users.has(parent),
-          (key.path("name").asText("") + " " + key.path("description").asText("")).strip(),
+          (key.path("name").asString("") + " " + key.path("description").asString("")).strip(),
           enabled(key),
           end,
           inheritsParentPolicies ? Optional.empty() : Optional.of(policy.toString()));
@@ -149,7 +149,7 @@ public record MinioArchive(
     /// @param mapping has a comma-separated list of names, as in `{"policy": "readonly,audit"}`
     private Map<String, String> policiesOf(String holder, JsonNode mapping) {
       Map<String, String> texts = new TreeMap<>();
-      for (String name : mapping.path("policy").asText("").strip().split("\\s*,\\s*", -1)) {
+      for (String name : mapping.path("policy").asString("").strip().split("\\s*,\\s*", -1)) {
         if (policies.has(name)) {
           texts.put(name, policies.path(name).toString());
         } else if (!name.isEmpty()) {
@@ -171,7 +171,7 @@ public record MinioArchive(
     }
 
     private static boolean enabled(JsonNode holder) {
-      return Set.of("enabled", "on").contains(holder.path("status").asText());
+      return Set.of("enabled", "on").contains(holder.path("status").asString(""));
     }
 
     /// Returns the keys of a JSON object, such as the user names. Names that are already valid in

@@ -2,9 +2,6 @@ package dev.millrace.imports;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -33,6 +30,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Reads the settings of a bucket on the S3 server that is being imported, and reports those that
 /// Millrace can't import. Not thread-safe.
@@ -216,7 +216,7 @@ final class SettingsReader {
 
   /// Whether a principal is `"*"` or contains it at any depth, as `{"AWS": ["*"]}` does.
   private static boolean includesEveryone(JsonNode principal) {
-    return principal.asText().equals("*")
+    return principal.asString("").equals("*")
         || principal.valueStream().anyMatch(SettingsReader::includesEveryone);
   }
 

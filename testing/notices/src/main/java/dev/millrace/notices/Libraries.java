@@ -2,8 +2,6 @@ package dev.millrace.notices;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -17,6 +15,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.toml.TomlMapper;
 
 /// Describes jars by the table `libraries.toml` and by what they contain.
 final class Libraries {
@@ -46,7 +46,7 @@ final class Libraries {
         String name = coordinates.substring(colon + 1);
         if (file.matches(Pattern.quote(name) + "-\\d.*\\.jar")) {
           String version = file.substring(name.length() + 1, file.lastIndexOf('.'));
-          String series = library.path("series").asText();
+          String series = library.path("series").asString();
           if (!(version + ".").startsWith(series + ".")) {
             throw new UnknownLicence(file, "only the series " + series + " was examined");
           }
@@ -85,7 +85,7 @@ final class Libraries {
       List<Artifact> found = inGroups(shaded, part);
       shaded.removeAll(found);
       found = found.isEmpty() ? inGroups(declared, part) : found;
-      found = found.isEmpty() ? List.of(new Artifact("", part.path("name").asText(), "")) : found;
+      found = found.isEmpty() ? List.of(new Artifact("", part.path("name").asString(), "")) : found;
       found.forEach(it -> parts.add(component(it, part, Map.of(), List.of())));
     }
     if (!shaded.isEmpty()) {
@@ -104,16 +104,16 @@ final class Libraries {
 
   private static Component component(
       Artifact artifact, JsonNode entry, Map<String, String> texts, List<Component> parts) {
-    if (entry.path("licence").asText().isEmpty()) {
+    if (entry.path("licence").asString().isEmpty()) {
       throw new UnknownLicence(artifact.name, "its entry names no licence");
     }
     return new Component(
         artifact.group,
         artifact.name,
         artifact.version,
-        entry.path("licence").asText(),
-        entry.path("copyright").asText(),
-        entry.path("source").asText(),
+        entry.path("licence").asString(),
+        entry.path("copyright").asString(),
+        entry.path("source").asString(),
         texts,
         parts);
   }
@@ -134,6 +134,6 @@ final class Libraries {
   }
 
   private static List<String> strings(JsonNode array) {
-    return array.valueStream().map(JsonNode::asText).toList();
+    return array.valueStream().map(JsonNode::asString).toList();
   }
 }

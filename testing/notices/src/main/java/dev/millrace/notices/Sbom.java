@@ -1,8 +1,8 @@
 package dev.millrace.notices;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// A bill of materials in the JSON of CycloneDX 1.6. It has no time and no serial number, so equal
 /// packages have equal ones.

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The notices of the real jars, and what fails the build.
 final class NoticesTest {
@@ -45,16 +45,16 @@ final class NoticesTest {
           bom.path("components")
               .valueStream()
               .filter(it -> it.has("group"))
-              .map(it -> it.path("name").asText() + "-" + it.path("version").asText() + ".jar")
+              .map(it -> it.path("name").asString() + "-" + it.path("version").asString() + ".jar")
               .toList();
       assertThat(jars.map(jar -> String.valueOf(jar.getFileName())))
           .filteredOn(name -> !name.startsWith("millrace-"))
           .containsExactlyInAnyOrderElementsOf(described);
     }
-    assertThat(bom.findValuesAsText("cpe"))
+    assertThat(bom.findValuesAsString("cpe"))
         .containsExactly(
             "cpe:2.3:a:oracle:openjdk:" + System.getProperty("java.version") + ":*:*:*:*:*:*:*");
-    assertThat(bom.findValuesAsText("purl"))
+    assertThat(bom.findValuesAsString("purl"))
         .as("what is shaded")
         .anyMatch(purl -> purl.startsWith("pkg:maven/io.netty/netty-handler@4."))
         .anyMatch(purl -> purl.startsWith("pkg:maven/io.grpc/grpc-core@1."));

@@ -1,17 +1,10 @@
 package dev.millrace.client.api;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -22,6 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
 
 /// A JSON object with typed accessors. A missing field or one of the wrong type fails with
 /// INVALID_ARGUMENT, and the message names the field. A field that is `null` counts as missing. The
@@ -62,7 +64,7 @@ public final class JsonObject {
   /// @param maxHeapBytes the approximate maximum heap size of the parsed object
   /// @throws MillraceException INVALID_ARGUMENT or TOO_LARGE
   public static JsonObject parse(byte[] json, long maxHeapBytes) {
-    try (JsonParser parser = FACTORY.createParser(json)) {
+    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), json)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw malformed("not a JSON object", null);
       }
@@ -71,7 +73,7 @@ public final class JsonObject {
         throw malformed("more than one value", null);
       }
       return object;
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw malformed(firstLine(e), e);
     }
   }
@@ -91,11 +93,11 @@ public final class JsonObject {
       this.remainingBytes = maxBytes;
     }
 
-    void chargeValue(JsonToken token, JsonParser parser) throws IOException {
+    void chargeValue(JsonToken token, JsonParser parser) {
       remainingBytes -=
           switch (token) {
             case START_OBJECT -> OBJECT_BYTES;
-            case VALUE_STRING -> VALUE_BYTES + 2L * parser.getTextLength();
+            case VALUE_STRING -> VALUE_BYTES + 2L * parser.getStringLength();
             default -> VALUE_BYTES;
           };
       requireWithinBudget();
@@ -117,7 +119,7 @@ public final class JsonObject {
     }
   }
 
-  private static JsonObject readObject(JsonParser parser, Room heapBudget) throws IOException {
+  private static JsonObject readObject(JsonParser parser, Room heapBudget) {
     Map<String, Object> fields = new LinkedHashMap<>();
     while (parser.nextToken() != JsonToken.END_OBJECT) {
       String name = parser.currentName();
@@ -131,7 +133,7 @@ public final class JsonObject {
     return new JsonObject(fields);
   }
 
-  private static @Nullable Object readValue(JsonParser parser, Room heapBudget) throws IOException {
+  private static @Nullable Object readValue(JsonParser parser, Room heapBudget) {
     heapBudget.chargeValue(parser.currentToken(), parser);
     return switch (parser.currentToken()) {
       case START_OBJECT -> readObject(parser, heapBudget);
@@ -146,18 +148,18 @@ public final class JsonObject {
         }
         yield values;
       }
-      case VALUE_STRING -> parser.getText();
+      case VALUE_STRING -> parser.getString();
       case VALUE_NUMBER_INT -> parser.getLongValue();
       case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
       case VALUE_TRUE -> true;
       case VALUE_FALSE -> false;
       case VALUE_NULL -> null;
-      case END_OBJECT, END_ARRAY, FIELD_NAME, NOT_AVAILABLE, VALUE_EMBEDDED_OBJECT ->
+      case END_OBJECT, END_ARRAY, PROPERTY_NAME, NOT_AVAILABLE, VALUE_EMBEDDED_OBJECT ->
           throw malformed("misplaced " + parser.currentToken(), null);
     };
   }
 
-  private static String firstLine(IOException e) {
+  private static String firstLine(JacksonException e) {
     String message = String.valueOf(e.getMessage());
     int end = message.indexOf('\n');
     return end < 0 ? message : message.substring(0, end);
@@ -367,19 +369,19 @@ public final class JsonObject {
   }
 
   private void writeTo(OutputStream out) {
-    try (JsonGenerator json = FACTORY.createGenerator(out)) {
+    try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
       write(json, this);
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw malformed(firstLine(e), e);
     }
   }
 
-  private static void write(JsonGenerator json, Object value) throws IOException {
+  private static void write(JsonGenerator json, Object value) {
     switch (value) {
       case JsonObject object -> {
         json.writeStartObject();
         for (Map.Entry<String, Object> field : object.fields.entrySet()) {
-          json.writeFieldName(field.getKey());
+          json.writeName(field.getKey());
           write(json, field.getValue());
         }
         json.writeEndObject();

@@ -1,8 +1,5 @@
 package dev.millrace.client.delta;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.millrace.base.Text;
 import dev.millrace.model.DeltaNames;
 import dev.millrace.model.DeltaProtocol;
@@ -17,6 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// Parses one file of a Delta Lake table's transaction log: a commit, or a checkpoint that
 /// summarizes earlier commits. Such a file is a sequence of JSON objects, each with one *action*
@@ -84,7 +86,7 @@ public final class DeltaActions {
   ///
   /// @throws IOException if the file is malformed, or the listener rejects an action
   public static DeltaActions parse(InputStream in, FileListener files) throws IOException {
-    try (JsonParser json = JSON.createParser(in)) {
+    try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), in)) {
       var actions = new DeltaActions(json, files);
       while (json.nextToken() == JsonToken.START_OBJECT) {
         actions.forEachField(actions::readAction);
@@ -93,6 +95,8 @@ public final class DeltaActions {
         throw new IOException("an action is not a JSON object");
       }
       return actions;
+    } catch (JacksonException e) {
+      throw new IOException(e);
     } catch (IllegalArgumentException e) {
       throw new IOException("a path is malformed", e);
     }
@@ -134,7 +138,7 @@ public final class DeltaActions {
     List<String> partitionFolders = new ArrayList<>();
     for (; nextField(); json.skipChildren()) {
       switch (json.currentName()) {
-        case "path" -> path = DeltaNames.decode(json.getText());
+        case "path" -> path = DeltaNames.decode(json.getString());
         case "deletionVector" -> hasDeletionVector = !json.hasToken(JsonToken.VALUE_NULL);
         case "partitionValues" -> forEachField(column -> partitionFolders.add("/" + column + "="));
         default -> {}
@@ -199,7 +203,7 @@ public final class DeltaActions {
 
   /// Moves to the value of the current object's next field. Returns false at the object's end.
   private boolean nextField() throws IOException {
-    return json.nextFieldName() != null && json.nextToken() != null;
+    return json.nextName() != null && json.nextToken() != null;
   }
 
   /// Reads the fields of the current value. Anything but an object, such as null, has none.
@@ -215,7 +219,7 @@ public final class DeltaActions {
   private void forEachString(Consumer<String> reader) throws IOException {
     if (json.hasToken(JsonToken.START_ARRAY)) {
       for (; json.nextToken() != JsonToken.END_ARRAY; json.skipChildren()) {
-        reader.accept(json.getText());
+        reader.accept(json.getString());
       }
     }
   }

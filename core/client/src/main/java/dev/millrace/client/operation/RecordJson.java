@@ -5,25 +5,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.cfg.EnumFeature;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -33,12 +14,32 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.introspect.ClassIntrospector;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.ser.std.ToStringSerializer;
 
 /// Maps plain records to JSON and back, for the API, for `--json` and for the catalog. An empty
 /// `Optional` is left out. Enums are in lower case. Bucket names, keys and ids are strings.
@@ -56,6 +57,7 @@ public final class RecordJson {
           NodeId.class,
           DiskId.class);
 
+  private static final String NOT_AN_OBJECT = "body: not a JSON object";
   private static final ObjectMapper MAPPER = mapper();
 
   private RecordJson() {}
@@ -69,21 +71,22 @@ public final class RecordJson {
     parseWith(names, JobId.class, JobId::parse);
     parseWith(names, NodeId.class, NodeId::parse);
     parseWith(names, DiskId.class, DiskId::parse);
-    // Don't treat a method such as `isEmpty()` as a field. Leave out null and empty `Optional`
+    // Stored records depend on Jackson 2's defaults, such as 0 for a missing number. Don't treat a
+    // method such as `isEmpty()` as a field. Leave out null and empty `Optional`
     // fields (`NON_ABSENT`), but keep all the entries of a map (`ALWAYS`).
     var builder =
-        JsonMapper.builder()
-            .addModules(new Jdk8Module(), names)
-            .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
-            .defaultPropertyInclusion(
+        JsonMapper.builderWithJackson2Defaults()
+            .addModule(names)
+            .changeDefaultVisibility(
+                it -> it.withVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE))
+            .changeDefaultPropertyInclusion(_ ->
                 JsonInclude.Value.construct(
                     JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS))
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
-            .enable(EnumFeature.WRITE_ENUMS_TO_LOWERCASE)
+            .enable(EnumFeature.WRITE_ENUMS_TO_LOWERCASE, EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
             .enable(
                 DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES,
-                DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS,
                 DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .disable(
                 DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
@@ -92,7 +95,7 @@ public final class RecordJson {
     // Read a missing or null collection as an empty one, but reject null elements.
     for (Class<?> type : List.of(List.class, Set.class, Map.class)) {
       builder.withConfigOverride(
-          type, it -> it.setSetterInfo(JsonSetter.Value.construct(Nulls.AS_EMPTY, Nulls.FAIL)));
+          type, it -> it.setNullHandling(JsonSetter.Value.construct(Nulls.AS_EMPTY, Nulls.FAIL)));
     }
     return builder.build();
   }
@@ -101,21 +104,16 @@ public final class RecordJson {
     // Avoid Jackson's FromStringDeserializer, which would trim the spaces around an object key.
     module.addDeserializer(
         type,
-        new JsonDeserializer<T>() {
+        new ValueDeserializer<T>() {
           @Override
-          public T deserialize(JsonParser parser, DeserializationContext context)
-              throws IOException {
+          public T deserialize(JsonParser parser, DeserializationContext context) {
             return parse.apply(context.readValue(parser, String.class));
           }
         });
   }
 
   public static byte[] bytes(Object value) {
-    try {
-      return MAPPER.writeValueAsBytes(value);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("bug: no JSON for " + value.getClass(), e);
-    }
+    return MAPPER.writeValueAsBytes(value);
   }
 
   /// The fields of a record, in their order, as strings, numbers, flags, lists and maps.
@@ -125,12 +123,13 @@ public final class RecordJson {
 
   /// The names of all fields of a record, in their order.
   public static List<String> fieldNames(Class<? extends Record> type) {
-    return MAPPER
-        .getSerializationConfig()
-        .introspect(MAPPER.constructType(type))
+    JavaType recordType = MAPPER.constructType(type);
+    ClassIntrospector introspector = MAPPER.serializationConfig().classIntrospectorInstance();
+    return introspector
+        .introspectForSerialization(recordType, introspector.introspectClassAnnotations(recordType))
         .findProperties()
         .stream()
-        .map(property -> property.getName())
+        .map(BeanPropertyDefinition::getName)
         .toList();
   }
 
@@ -140,22 +139,22 @@ public final class RecordJson {
   public static <T> T read(byte[] json, Class<T> type) {
     try {
       return MAPPER.readValue(json, type);
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw invalid(e);
     }
   }
 
   /// Parses JSON that a user wrote. Unknown fields are rejected.
   ///
-  /// @throws IOException Jackson's exception, whose message quotes the input
-  public static <T> T strict(byte[] json, Class<T> type) throws IOException {
+  /// @throws JacksonException with a message that quotes the input
+  public static <T> T strict(byte[] json, Class<T> type) {
     T value =
         MAPPER
             .readerFor(type)
             .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .readValue(json);
     if (value == null) {
-      throw new IOException("not an object");
+      throw MismatchedInputException.from((JsonParser) null, type, "not an object");
     }
     return value;
   }
@@ -169,7 +168,7 @@ public final class RecordJson {
     try {
       JsonNode tree = body.length == 0 ? MAPPER.createObjectNode() : MAPPER.readTree(body);
       if (!(tree instanceof ObjectNode fields)) {
-        throw new IOException("not an object");
+        throw invalid(NOT_AN_OBJECT);
       }
       values.forEach(fields::put);
       T request =
@@ -181,7 +180,7 @@ public final class RecordJson {
         requireSameTypes(fields, MAPPER.valueToTree(request));
       }
       return request;
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw invalid(e);
     }
   }
@@ -196,15 +195,15 @@ public final class RecordJson {
 
   /// Converts a parse failure to an error that names the field. Jackson's own messages are not
   /// passed on, because they quote the input, which may be a password.
-  private static MillraceException invalid(IOException e) {
+  private static MillraceException invalid(JacksonException e) {
     if (e.getCause() instanceof MillraceException refusal) {
       return refusal;
     }
-    String what = "body: not a JSON object";
-    if (e instanceof JsonMappingException mapping && !mapping.getPath().isEmpty()) {
+    String what = NOT_AN_OBJECT;
+    if (!e.getPath().isEmpty()) {
       what =
           "field '"
-              + Text.printable(String.valueOf(mapping.getPath().getFirst().getFieldName()))
+              + Text.printable(String.valueOf(e.getPath().getFirst().getPropertyName()))
               + (e instanceof UnrecognizedPropertyException
                   ? "': unknown"
                   : "': missing or not valid");

@@ -1,35 +1,36 @@
 package dev.millrace.cli.show;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.MillraceException;
 import dev.millrace.local.LocalErrors;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonFactory;
 
 /// Writes JSON to standard output: one object, or an array with one element on each line. The
 /// elements are written while they arrive.
 public final class JsonOut implements AutoCloseable {
-  private final OutputStream sink;
   private final JsonGenerator generator;
   private final boolean array;
 
   @GuardedBy("this")
   private boolean ended;
 
-  private JsonOut(OutputStream sink, boolean array) throws IOException {
-    this.sink = sink;
+  private JsonOut(OutputStream sink, boolean array) {
     this.array = array;
     this.generator =
         JsonFactory.builder()
-            .disable(com.fasterxml.jackson.core.StreamWriteFeature.AUTO_CLOSE_TARGET)
-            .disable(com.fasterxml.jackson.core.StreamWriteFeature.AUTO_CLOSE_CONTENT)
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+            .disable(StreamWriteFeature.AUTO_CLOSE_CONTENT)
             .build()
-            .createGenerator(sink);
+            .createGenerator(ObjectWriteContext.empty(), sink);
     if (array) {
       generator.writeStartArray();
     }
@@ -39,18 +40,14 @@ public final class JsonOut implements AutoCloseable {
   public static void object(OutputStream sink, Map<String, ? extends @Nullable Object> fields) {
     try (JsonOut out = new JsonOut(sink, false)) {
       out.write(fields);
-    } catch (IOException e) {
+    } catch (JacksonIOException e) {
       throw failed(e);
     }
   }
 
   /// Begins an array. Closing it writes its end.
   public static JsonOut array(OutputStream sink) {
-    try {
-      return new JsonOut(sink, true);
-    } catch (IOException e) {
-      throw failed(e);
-    }
+    return new JsonOut(sink, true);
   }
 
   /// Writes the next element.
@@ -58,18 +55,18 @@ public final class JsonOut implements AutoCloseable {
     try {
       generator.writeRaw('\n');
       write(fields);
-    } catch (IOException e) {
+    } catch (JacksonIOException e) {
       throw failed(e);
     }
   }
 
-  private void write(@Nullable Object value) throws IOException {
+  private void write(@Nullable Object value) {
     switch (value) {
       case null -> generator.writeNull();
       case Map<?, ?> fields -> {
         generator.writeStartObject();
         for (Map.Entry<?, ?> field : fields.entrySet()) {
-          generator.writeFieldName((String) field.getKey());
+          generator.writeName((String) field.getKey());
           write(field.getValue());
         }
         generator.writeEndObject();
@@ -89,8 +86,8 @@ public final class JsonOut implements AutoCloseable {
     }
   }
 
-  private static MillraceException failed(IOException cause) {
-    return LocalErrors.writing("standard output", cause);
+  private static MillraceException failed(JacksonIOException e) {
+    return LocalErrors.writing("standard output", Objects.requireNonNull(e.getCause()));
   }
 
   @Override
@@ -104,9 +101,9 @@ public final class JsonOut implements AutoCloseable {
         generator.writeRaw('\n');
         generator.writeEndArray();
       }
+      generator.writeRaw('\n');
       generator.close();
-      sink.write('\n');
-    } catch (IOException e) {
+    } catch (JacksonIOException e) {
       throw failed(e);
     }
   }

@@ -70,9 +70,9 @@ final class AttributesTest {
     assertThat(shell.run("get", "box/run.sh", "-o", "back.sh").status()).isZero();
     isAsItWas(folder.resolve("back.sh"), "rwxr-x--x");
     assertThat(shell.run("stat", "box/run.sh").out()).contains("mode      0751\n");
-    assertThat(shell.run("stat", "--json", "box/run.sh").json().get("modified").asText())
+    assertThat(shell.run("stat", "--json", "box/run.sh").json().get("modified").asString())
         .isEqualTo(THEN.toString());
-    assertThat(shell.run("ls", "--json", "box").json().get(0).get("mode").asText())
+    assertThat(shell.run("ls", "--json", "box").json().get(0).get("mode").asString())
         .isEqualTo("0751");
   }
 
@@ -129,7 +129,7 @@ final class AttributesTest {
     assertThat(shell.run("put", "dir/", "box").out())
         .isEqualTo("stored 0 files, 0 B; 1 with another time or mode\n");
     assertThat(shell.millrace.puts()).isEqualTo(puts);
-    assertThat(shell.run("stat", "--json", "box/a").json().get("modified").asText())
+    assertThat(shell.run("stat", "--json", "box/a").json().get("modified").asString())
         .isEqualTo(THEN.plusSeconds(9).toString());
     assertThat(shell.run("put", "dir/", "box").out())
         .isEqualTo("stored 0 files, 0 B; 1 unchanged\n");

@@ -2,7 +2,6 @@ package dev.millrace.cli.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.cli.Shell;
 import dev.millrace.cli.Shell.Outcome;
 import dev.millrace.model.Shortfall;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// `cp -r`, `mv`, `cat` and `du`.
 final class CopyMoveTest {
@@ -119,7 +119,7 @@ final class CopyMoveTest {
     assertThat(shell.run("versions", "lab/a").out()).contains("deleted").contains("4 B");
     assertThat(shell.run("mv", "lab/a-b", "other/").status()).isZero();
     assertThat(shell.keys("other")).containsExactly("a-b", "b");
-    assertThat(shell.run("mv", "lab/a/x", "other", "--json").json().get("key").asText())
+    assertThat(shell.run("mv", "lab/a/x", "other", "--json").json().get("key").asString())
         .isEqualTo("x");
   }
 

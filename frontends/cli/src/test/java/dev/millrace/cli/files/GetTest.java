@@ -99,7 +99,7 @@ final class GetTest {
 
   @Test
   void readsAnEarlierVersion() {
-    String first = shell.run("stat", "box/a", "--json").json().get("version").asText();
+    String first = shell.run("stat", "box/a", "--json").json().get("version").asString();
     shell.store("box", "a", "second");
     assertThat(shell.run("get", "box/a").out()).isEqualTo("second");
     assertThat(shell.run("get", "box/a", "--version", first).out()).isEqualTo("0123456789");

@@ -48,7 +48,8 @@ final class NamesTest {
         .run(command)
         .json()
         .forEach(line ->
-            names.add(line.has("key") ? line.get("key").asText() : line.get("prefix").asText()));
+            names.add(
+                line.has("key") ? line.get("key").asString() : line.get("prefix").asString()));
     return names;
   }
 

@@ -110,7 +110,7 @@ final class NoSurpriseTest {
     write("mine/a", "stale", OLD);
 
     assertThat(refused("sync -n mine mr://lab/mine")).contains("lab/mine/a: kept");
-    assertThat(run("sync --json mine mr://lab/mine").json().findValuesAsText("action"))
+    assertThat(run("sync --json mine mr://lab/mine").json().findValuesAsString("action"))
         .containsExactly("kept");
     assertThat(refused("sync --delete mine mr://lab/mine")).contains("--overwrite");
     assertThat(shell.keys("lab")).hasSize(2);

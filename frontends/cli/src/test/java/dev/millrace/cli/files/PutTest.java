@@ -108,7 +108,7 @@ final class PutTest {
     assertThat(shell.stored("box", "1/f1")).isEqualTo("CONTENT 1");
     Outcome json = shell.run("put", "dir/", "box", "--json");
     assertThat(json.json()).hasSize(51);
-    assertThat(json.json().findValuesAsText("action")).containsOnly("unchanged");
+    assertThat(json.json().findValuesAsString("action")).containsOnly("unchanged");
   }
 
   @Test
@@ -375,10 +375,10 @@ final class PutTest {
     shell.write("a", "hello");
     Outcome outcome = shell.run("put", "a", "box/", "--json");
     assertThat(outcome.json()).hasSize(1);
-    assertThat(outcome.json().get(0).get("key").asText()).isEqualTo("a");
-    assertThat(outcome.json().get(0).get("etag").asText())
+    assertThat(outcome.json().get(0).get("key").asString()).isEqualTo("a");
+    assertThat(outcome.json().get(0).get("etag").asString())
         .isEqualTo("5d41402abc4b2a76b9719d911017c592");
-    assertThat(outcome.json().get(0).get("action").asText()).isEqualTo("stored");
+    assertThat(outcome.json().get(0).get("action").asString()).isEqualTo("stored");
   }
 
   @Test

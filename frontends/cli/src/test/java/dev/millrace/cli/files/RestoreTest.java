@@ -74,7 +74,7 @@ final class RestoreTest {
     List<String> before = shell.keys("lab");
     Outcome outcome =
         shell.run("restore", "-r", "lab/d/", "--at", then.toString(), "--delete", "-n", "--json");
-    assertThat(outcome.json().findValuesAsText("action"))
+    assertThat(outcome.json().findValuesAsString("action"))
         .containsExactly("restore", "restore", "remove");
     assertThat(shell.keys("lab")).isEqualTo(before);
   }

@@ -232,7 +232,7 @@ final class SyncTest {
   @Test
   void itSaysWhatItDoesAsJson() {
     Outcome up = shell.run("sync", "--json", "dir", "lab");
-    assertThat(up.json().findValuesAsText("action")).containsOnly("stored");
+    assertThat(up.json().findValuesAsString("action")).containsOnly("stored");
     assertThat(shell.run("sync", "--json", "-n", "mr://lab", "dir").json()).isEmpty();
   }
 

@@ -47,7 +47,7 @@ final class InputsTest {
     assertThat(lines.get(1)).endsWith("  " + folder.toRealPath().resolve("b.txt"));
     assertThat(lines.get(2)).endsWith("  " + a.toRealPath());
     assertThat(lines.get(3)).contains("  stdin-");
-    assertThat(shell.run("inputs", "--json").json().findValuesAsText("copyOf"))
+    assertThat(shell.run("inputs", "--json").json().findValuesAsString("copyOf"))
         .contains(a.toRealPath().toString());
   }
 

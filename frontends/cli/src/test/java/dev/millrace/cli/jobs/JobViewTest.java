@@ -3,7 +3,6 @@ package dev.millrace.cli.jobs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
@@ -40,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /// What a person sees of a job that other processes run.
 @Timeout(120)
@@ -131,8 +131,8 @@ final class JobViewTest {
             """);
     JsonNode json = shell.run("job", id, "--json").json();
     assertThat(json.get("locality").asDouble()).isEqualTo(0.75);
-    assertThat(json.get("waiting").asText()).isEqualTo("all slots are busy");
-    assertThat(json.at("/nodes/1/node").asText()).isEqualTo(FAR.toString());
+    assertThat(json.get("waiting").asString()).isEqualTo("all slots are busy");
+    assertThat(json.at("/nodes/1/node").asString()).isEqualTo(FAR.toString());
   }
 
   @Test
@@ -170,7 +170,7 @@ final class JobViewTest {
 
     assertThat(attempts).hasSize(count);
     assertThat(attempts.at("/0/slot").isNull()).isTrue();
-    assertThat(attempts.at("/1/cause").asText()).isEqualTo("output_lost");
+    assertThat(attempts.at("/1/cause").asString()).isEqualTo("output_lost");
     assertThat(attempts.at("/1/epoch").asLong()).isEqualTo(7);
   }
 
@@ -187,7 +187,7 @@ final class JobViewTest {
 
   @Test
   void aDetachedJobGoesOn() {
-    String id = shell.run("run", "wait", "f", "--detach", "--json").json().get("id").asText();
+    String id = shell.run("run", "wait", "f", "--detach", "--json").json().get("id").asString();
     assertThat(shell.run("job", id).out()).contains("state     running");
   }
 

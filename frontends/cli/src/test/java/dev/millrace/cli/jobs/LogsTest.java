@@ -2,7 +2,6 @@ package dev.millrace.cli.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.cli.Shell;
 import dev.millrace.cli.Shell.Outcome;
 import dev.millrace.model.BucketName;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 final class LogsTest {
   @TempDir Path folder;
@@ -27,7 +27,7 @@ final class LogsTest {
     shell = new Shell(folder);
     shell.write("f", "one\n");
     shell.run("run", "fail", "f");
-    id = shell.run("jobs", "--json").json().get(0).get("id").asText();
+    id = shell.run("jobs", "--json").json().get(0).get("id").asString();
   }
 
   private void storeLogs() {
@@ -112,10 +112,10 @@ final class LogsTest {
         .isEqualTo("task 3, attempt 1:\n  red \\x1b[31m\n");
     JsonNode one = shell.run("logs", id, "--task", "3", "--json").json();
     assertThat(one).hasSize(1);
-    assertThat(one.get(0).get("task").asText()).isEqualTo("3");
+    assertThat(one.get(0).get("task").asString()).isEqualTo("3");
     assertThat(one.get(0).get("attempt").asInt()).isEqualTo(1);
-    assertThat(one.get(0).get("log").asText()).isEqualTo("red \u001b[31m\n");
-    assertThat(shell.run("logs", id, "--json").json().findValuesAsText("task"))
+    assertThat(one.get(0).get("log").asString()).isEqualTo("red \u001b[31m\n");
+    assertThat(shell.run("logs", id, "--json").json().findValuesAsString("task"))
         .containsExactly("0", "0", "0", "2", "3", "10", "1.0");
   }
 

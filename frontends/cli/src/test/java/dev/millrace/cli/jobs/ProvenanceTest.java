@@ -2,7 +2,6 @@ package dev.millrace.cli.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.base.Digests;
 import dev.millrace.base.Text;
 import dev.millrace.cli.Shell;
@@ -16,6 +15,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// `explain`, `verify`, and what `stat` says of answers.
 final class ProvenanceTest {
@@ -62,17 +62,17 @@ final class ProvenanceTest {
     files.destroy(files.stat(current("in/34")).ref());
     for (String command : new String[] {"explain", "stat"}) {
       JsonNode from = shell.run(command, "box/out", "--json").json().get("provenance");
-      assertThat(from.get("program").asText()).isEqualTo("count -l");
-      assertThat(from.get("programDigest").asText()).isEqualTo("ab".repeat(32));
-      assertThat(from.get("arguments").get(0).asText()).isEqualTo("-l");
+      assertThat(from.get("program").asString()).isEqualTo("count -l");
+      assertThat(from.get("programDigest").asString()).isEqualTo("ab".repeat(32));
+      assertThat(from.get("arguments").get(0).asString()).isEqualTo("-l");
       assertThat(from.get("inputCount").asInt()).isEqualTo(25);
       assertThat(from.get("inputs")).hasSize(25);
       assertThat(from.get("inputs").get(0).get("sizeBytes").asLong()).isEqualTo(40);
-      assertThat(from.get("inputs").get(0).get("label").asText()).isEqualTo("mr://box/in/10");
+      assertThat(from.get("inputs").get(0).get("label").asString()).isEqualTo("mr://box/in/10");
       assertThat(from.get("inputs").get(24).get("sizeBytes").isNull()).isTrue();
       assertThat(from.get("nodes")).hasSize(1);
-      assertThat(from.get("created").asText()).startsWith("2026-");
-      assertThat(from.get("ended").asText()).startsWith("2026-");
+      assertThat(from.get("created").asString()).startsWith("2026-");
+      assertThat(from.get("ended").asString()).startsWith("2026-");
       assertThat(from.get("ancestors").get(0).get("whole").asBoolean()).isTrue();
     }
     assertThat(shell.run("explain", "box/out").out()).doesNotContain("destroyed");
@@ -114,14 +114,14 @@ final class ProvenanceTest {
 
   @Test
   void anEarlierVersionIsTakenWhenItIsNamed() {
-    String first = shell.run("stat", "box/out", "--json").json().get("version").asText();
+    String first = shell.run("stat", "box/out", "--json").json().get("version").asString();
     shell.store("box", "out", "by hand\n");
     assertThat(shell.run("explain", "box/out").err()).contains("it is not the result of a job");
     assertThat(shell.run("explain", "box/out", "--version", first).out())
         .contains("version   " + first + "\n", "program   count -l\n");
     Outcome equal = shell.run("verify", "box/out", "--version", first, "--json");
     assertThat(equal.err()).isEmpty();
-    assertThat(equal.json().get("version").asText()).isEqualTo(first);
+    assertThat(equal.json().get("version").asString()).isEqualTo(first);
     assertThat(equal.json().get("equal").asBoolean()).isTrue();
     assertThat(equal.json().get("sha256Again")).isEqualTo(equal.json().get("sha256"));
     assertThat(equal.json().get("jobAgain")).isNotEqualTo(equal.json().get("job"));
@@ -211,7 +211,7 @@ final class ProvenanceTest {
         .endsWith("; the program's version has changed\n");
     JsonNode json = shell.run("verify", "box/out", "--json").json();
     assertThat(json.get("equal").asBoolean()).isFalse();
-    assertThat(json.get("sha256").asText()).isEqualTo(sha256);
+    assertThat(json.get("sha256").asString()).isEqualTo(sha256);
     assertThat(json.get("programChanged").asBoolean()).isTrue();
     assertThat(shell.keys(".results")).isEmpty();
   }

@@ -2,7 +2,6 @@ package dev.millrace.cli.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.cli.Shell;
 import dev.millrace.cli.Shell.Outcome;
 import dev.millrace.client.Jobs.JobRequest;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 final class RetryTest {
   @TempDir Path folder;
@@ -23,7 +23,7 @@ final class RetryTest {
   }
 
   private String newest() {
-    return shell.run("jobs", "--json").json().get(0).get("id").asText();
+    return shell.run("jobs", "--json").json().get(0).get("id").asString();
   }
 
   @Test
@@ -53,9 +53,9 @@ final class RetryTest {
     shell.run("run", "count", "mr://box/in");
     String first = newest();
     JsonNode again = shell.run("retry", first, "--json").json();
-    assertThat(again.get("id").asText()).isEqualTo(newest()).isNotEqualTo(first);
-    assertThat(again.get("state").asText()).isEqualTo("succeeded");
-    assertThat(again.get("program").asText()).isEqualTo("count");
+    assertThat(again.get("id").asString()).isEqualTo(newest()).isNotEqualTo(first);
+    assertThat(again.get("state").asString()).isEqualTo("succeeded");
+    assertThat(again.get("program").asString()).isEqualTo("count");
     assertThat(shell.millrace.jobs.requested().outputKey()).isEmpty();
   }
 
@@ -84,8 +84,8 @@ final class RetryTest {
     assertThat(shell.run("retry", "--failed", id).out()).isEqualTo("job " + id + " succeeded\n");
     assertThat(shell.run("retry", "--failed", id).err()).contains("millrace get .results/");
     JsonNode json = shell.run("retry", id, "--failed", "--json").json();
-    assertThat(json.get("id").asText()).isEqualTo(id);
-    assertThat(json.get("state").asText()).isEqualTo("succeeded");
+    assertThat(json.get("id").asString()).isEqualTo(id);
+    assertThat(json.get("state").asString()).isEqualTo("succeeded");
     assertThat(shell.run("jobs", "--json").json()).hasSize(1);
   }
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.cli.Shell;
 import dev.millrace.cli.Shell.Outcome;
 import dev.millrace.client.Jobs.JobRequest;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @Tag("slow")
 final class RunTest {
@@ -112,12 +112,12 @@ final class RunTest {
     assertThat(shell.millrace.jobs.list())
         .extracting(progress -> progress.job().spec().options().priority())
         .containsExactly(Priority.NORMAL, Priority.LOW, Priority.HIGH);
-    String id = shell.run("jobs", "--json").json().get(1).get("id").asText();
+    String id = shell.run("jobs", "--json").json().get(1).get("id").asString();
     assertThat(shell.run("job", id).out()).contains("priority  low");
     JsonNode json = shell.run("job", id, "--json").json();
-    assertThat(json.get("priority").asText()).isEqualTo("low");
+    assertThat(json.get("priority").asString()).isEqualTo("low");
     assertThat(json.get("inputs")).hasSize(1);
-    assertThat(json.get("labels").get(0).asText()).isEqualTo("f");
+    assertThat(json.get("labels").get(0).asString()).isEqualTo("f");
     assertThat(shell.run("jobs", "--json").json().get(0).has("inputs")).isFalse();
     Outcome unknown = shell.run("run", "count", "f", "--priority=hihg");
     assertThat(unknown.status()).isEqualTo(2);
@@ -134,8 +134,8 @@ final class RunTest {
     Outcome outcome =
         shell.run("run", "count", "-l", "mr://box/in", "-o", "mr://box/out", "--json");
     assertThat(outcome.status()).isZero();
-    assertThat(outcome.json().get("state").asText()).isEqualTo("succeeded");
-    assertThat(outcome.json().get("outputKey").asText()).isEqualTo("out");
+    assertThat(outcome.json().get("state").asString()).isEqualTo("succeeded");
+    assertThat(outcome.json().get("outputKey").asString()).isEqualTo("out");
     assertThat(shell.stored("box", "out")).isEqualTo("-l 1 mr://box/in\n");
   }
 
@@ -150,17 +150,18 @@ final class RunTest {
       Outcome outcome = shell.run(words.toArray(String[]::new));
       assertThat(outcome.err()).isEmpty();
       assertThat(outcome.status()).isZero();
-      assertThat(outcome.json().get("outputKey").asText()).isEqualTo("p/q");
+      assertThat(outcome.json().get("outputKey").asString()).isEqualTo("p/q");
       assertThat(outcome.json().get("outputFiles").asInt()).isEqualTo(2);
       assertThat(outcome.json().get("outputVersion").isNull()).isTrue();
       assertThat(shell.stored("box", "p/q/0")).isEqualTo("one\ntwo\n");
       assertThat(shell.stored("box", "p/q/1")).isEqualTo("three\n");
-      String id = outcome.json().get("id").asText();
+      String id = outcome.json().get("id").asString();
       assertThat(shell.run("job", id).out()).contains("output    box/p/q/, 2 files of 14 B\n");
     }
     // Another run of the same job goes to the same folder.
-    String id = shell.run("jobs", "--json").json().get(0).get("id").asText();
-    assertThat(shell.run("retry", id, "--json").json().get("outputKey").asText()).isEqualTo("p/q");
+    String id = shell.run("jobs", "--json").json().get(0).get("id").asString();
+    assertThat(shell.run("retry", id, "--json").json().get("outputKey").asString())
+        .isEqualTo("p/q");
   }
 
   @Test
@@ -391,7 +392,8 @@ final class RunTest {
   @Test
   void jsonNeedsTheAnswerElsewhere() {
     assertThat(shell.run("run", "count", "f", "--json").status()).isEqualTo(2);
-    assertThat(shell.run("run", "--json", "count", "f", "-o", "out").json().get("program").asText())
+    assertThat(
+            shell.run("run", "--json", "count", "f", "-o", "out").json().get("program").asString())
         .isEqualTo("count");
   }
 
@@ -417,10 +419,10 @@ final class RunTest {
     Outcome list = shell.run("jobs");
     assertThat(list.out().lines()).hasSize(3);
     assertThat(list.out()).startsWith("JOB   ").contains("succeeded  100%", "failed");
-    String id = shell.run("jobs", "--json").json().get(0).get("id").asText();
+    String id = shell.run("jobs", "--json").json().get(0).get("id").asString();
     assertThat(shell.run("job", id).out())
         .contains("state     failed", "after 1.5 s", "failure   job " + id);
-    assertThat(shell.run("job", id, "--wait", "--json").json().get("state").asText())
+    assertThat(shell.run("job", id, "--wait", "--json").json().get("state").asString())
         .isEqualTo("failed");
     assertThat(shell.run("cancel", id).out()).isEqualTo("job " + id + " failed\n");
     assertThat(shell.run("cancel", id, "--json").json()).hasSize(1);
@@ -433,16 +435,16 @@ final class RunTest {
   @Test
   void aJobSaysWhatItsMachineCannotLimit() {
     shell.run("run", "count", "f");
-    String id = shell.run("jobs", "--json").json().get(0).get("id").asText();
+    String id = shell.run("jobs", "--json").json().get(0).get("id").asString();
     assertThat(shell.run("job", id).out()).doesNotContain("limits");
     shell.millrace.jobs.notLimited = java.util.List.of("processors");
     assertThat(shell.run("run", "--progress", "count", "f").err())
         .contains(", processors not limited,");
-    id = shell.run("jobs", "--json").json().get(0).get("id").asText();
+    id = shell.run("jobs", "--json").json().get(0).get("id").asString();
     assertThat(shell.run("job", id).out())
         .contains("limits    processors not limited: see 'millrace doctor'\n");
     assertThat(shell.run("job", id, "--json").json().get("notLimited"))
-        .extracting(node -> node.asText())
+        .extracting(node -> node.asString())
         .containsExactly("processors");
   }
 }

@@ -2,7 +2,6 @@ package dev.millrace.s3.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -27,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /// One request to MinIO's admin API (`mc admin`), with helpers for its handlers. An account or a
 /// group that came from MinIO may have had to be given a different name in Millrace. This API still

@@ -1,6 +1,5 @@
 package dev.millrace.s3.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.client.operation.AccountOperations.Group;
 import dev.millrace.client.operation.AccountOperations.Named;
 import dev.millrace.client.operation.AccountOperations.User;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /// Implements `mc admin policy`.
 record AdminPolicies(AdminCall call) {
@@ -61,11 +61,11 @@ record AdminPolicies(AdminCall call) {
   /// Attaches policies to an account or a group, or detaches them. Idempotent.
   Response associate(boolean attach) {
     JsonNode request = call.decrypted();
-    String group = request.path("group").asText("");
+    String group = request.path("group").asString("");
     Holder holder =
-        holder(group.isEmpty() ? request.path("user").asText("") : group, !group.isEmpty());
+        holder(group.isEmpty() ? request.path("user").asString("") : group, !group.isEmpty());
     List<String> names =
-        requireExistingPolicies(request.path("policies").valueStream().map(JsonNode::asText));
+        requireExistingPolicies(request.path("policies").valueStream().map(it -> it.asString("")));
     change(holder, attach ? names : List.of(), attach ? List.of() : names);
     return new Response(204, Map.of(), new byte[0]);
   }

@@ -1,6 +1,5 @@
 package dev.millrace.s3.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessKeyOperations.AccessKey;
 import dev.millrace.client.operation.AccessKeyOperations.ChosenKey;
@@ -31,6 +30,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /// Implements MinIO's `mc admin user`, `mc admin group` and `mc admin user svcacct` commands. A
 /// MinIO service account is an additional access key of a Millrace account.
@@ -43,14 +43,14 @@ record AdminUsers(AdminCall call) {
 
   Response add() {
     JsonNode user = call.decrypted();
-    if (!user.path("status").asText("").equals(ENABLED)
-        || !user.path("policy").asText("").isEmpty()) {
+    if (!user.path("status").asString("").equals(ENABLED)
+        || !user.path("policy").asString("").isEmpty()) {
       throw S3Exception.notImplemented("Adding a user that is disabled, or with a policy,");
     }
     var _ =
         call.run(
             MinioUserOperations.ADD_USER,
-            new AddMinioUser(call.parameter("accessKey"), user.path("secretKey").asText("")));
+            new AddMinioUser(call.parameter("accessKey"), user.path("secretKey").asString("")));
     return AdminCall.DONE;
   }
 
@@ -111,14 +111,14 @@ record AdminUsers(AdminCall call) {
   /// lists no members deletes the group, which must be empty.
   Response updateGroup() {
     JsonNode update = AdminCall.parse(call.text());
-    String name = update.path("group").asText("");
-    boolean remove = update.path("isRemove").asBoolean();
+    String name = update.path("group").asString("");
+    boolean remove = update.path("isRemove").asBoolean(false);
     // The pattern accepts an empty status, or `enabled`.
-    if (name.isEmpty() || !update.path("groupStatus").asText("").matches("|enabled")) {
+    if (name.isEmpty() || !update.path("groupStatus").asString("").matches("|enabled")) {
       throw S3Error.INVALID_ARGUMENT.exception("A group needs a name, and can't be disabled");
     }
     List<User> members =
-        update.path("members").valueStream().map(it -> call.user(it.asText(""))).toList();
+        update.path("members").valueStream().map(it -> call.user(it.asString(""))).toList();
     if (!remove && !call.groups().containsKey(name)) {
       var _ = call.run(MinioUserOperations.GROUP, new MinioGroup(name, /* policies= */ Map.of()));
     }
@@ -165,9 +165,9 @@ record AdminUsers(AdminCall call) {
     JsonNode policy = key.path("policy");
     var keySettings =
         new CreateKey(
-            Optional.of(owningAccount(key.path("targetUser").asText(""))),
-            (key.path("name").asText("") + " " + key.path("description").asText("")).strip(),
-            endMillis(key.path("expiration").asText("")).map(end -> end - nowMillis),
+            Optional.of(owningAccount(key.path("targetUser").asString(""))),
+            (key.path("name").asString("") + " " + key.path("description").asString("")).strip(),
+            endMillis(key.path("expiration").asString("")).map(end -> end - nowMillis),
             /* limit= */ Optional.empty(),
             policy.isMissingNode() || policy.isNull()
                 ? Optional.empty()
@@ -176,7 +176,9 @@ record AdminUsers(AdminCall call) {
         call.run(
             MinioUserOperations.ADD_KEY,
             new ChosenKey(
-                key.path("accessKey").asText(""), key.path("secretKey").asText(""), keySettings));
+                key.path("accessKey").asString(""),
+                key.path("secretKey").asString(""),
+                keySettings));
     return call.encrypted(
         Map.of(
             "credentials",
@@ -191,7 +193,7 @@ record AdminUsers(AdminCall call) {
 
   /// Rejects a request to create a disabled service account, because every stored key is active.
   static void requireEnabled(JsonNode key) {
-    if (!key.path("status").asText("").matches("|on|enabled")) {
+    if (!key.path("status").asString("").matches("|on|enabled")) {
       throw S3Exception.notImplemented("Adding a service account that is disabled");
     }
   }

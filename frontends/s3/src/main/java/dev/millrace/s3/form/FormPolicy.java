@@ -1,7 +1,5 @@
 package dev.millrace.s3.form;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.millrace.base.BlockInput;
 import dev.millrace.base.Text;
 import dev.millrace.s3client.protocol.S3Error;
@@ -17,6 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Checks an S3 browser upload (an HTML form sent with `POST`) against its signed policy, and holds
 /// the range of file sizes that the policy allows.
@@ -45,8 +46,8 @@ record FormPolicy(long leastBytes, long mostBytes) {
     Instant expiration;
     try {
       policy = new JsonMapper().readTree(Base64.getMimeDecoder().decode(base64));
-      expiration = Instant.parse(policy.path("expiration").asText());
-    } catch (IOException | IllegalArgumentException | DateTimeException _) {
+      expiration = Instant.parse(policy.path("expiration").asString(""));
+    } catch (JacksonException | IllegalArgumentException | DateTimeException _) {
       throw invalid("It must be JSON in base64, with an expiration such as 2030-01-31T12:00:00Z");
     }
     if (!policy.path("conditions").isArray()) {
@@ -55,7 +56,7 @@ record FormPolicy(long leastBytes, long mostBytes) {
     Set<String> fieldsWithConditions = new HashSet<>();
     FormPolicy sizes = NONE;
     for (JsonNode condition : policy.path("conditions")) {
-      String operator = condition.path(0).asText().toLowerCase(Locale.ROOT);
+      String operator = condition.path(0).asString("").toLowerCase(Locale.ROOT);
       JsonNode first = condition.path(1);
       JsonNode second = condition.path(2);
       if (condition.isObject() && !condition.isEmpty()) {
@@ -63,26 +64,27 @@ record FormPolicy(long leastBytes, long mostBytes) {
             .properties()
             .forEach(it ->
                 fieldsWithConditions.add(
-                    requireFieldMatches(fields, it.getKey(), it.getValue().asText()::equals)));
+                    requireFieldMatches(
+                        fields, it.getKey(), it.getValue().asString("null")::equals)));
       } else if (condition.size() == 3
           && operator.equals("content-length-range")
           && first.asLong(-1) >= 0
           && second.asLong(-1) >= 0) {
         sizes =
             new FormPolicy(
-                Math.max(sizes.leastBytes, first.asLong()),
-                Math.min(sizes.mostBytes, second.asLong()));
+                Math.max(sizes.leastBytes, first.asLong(0)),
+                Math.min(sizes.mostBytes, second.asLong(0)));
       } else if (condition.size() == 3
-          && first.asText().startsWith("$")
+          && first.asString("").startsWith("$")
           && operator.matches("eq|starts-with")) {
         fieldsWithConditions.add(
             requireFieldMatches(
                 fields,
-                first.asText().substring(1),
+                first.asString("").substring(1),
                 value ->
                     operator.equals("eq")
-                        ? value.equals(second.asText())
-                        : value.startsWith(second.asText())));
+                        ? value.equals(second.asString(""))
+                        : value.startsWith(second.asString(""))));
       } else {
         throw invalid("It has a condition that is not valid");
       }

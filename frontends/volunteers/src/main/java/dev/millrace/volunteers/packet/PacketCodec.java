@@ -2,20 +2,21 @@ package dev.millrace.volunteers.packet;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.RecordJson;
-import java.io.IOException;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// Encodes and decodes the packets between a volunteer (a PC that lends CPU time to jobs) and its
 /// gateway. A packet is one flat JSON object. Its `type` and `id` are the *envelope*, and the other
@@ -106,19 +107,19 @@ final class PacketCodec {
   static Optional<Envelope> envelope(String text) {
     String type = null;
     long id = 0;
-    try (JsonParser parser = JSON.createParser(text)) {
+    try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), text)) {
       boolean object = parser.nextToken() == JsonToken.START_OBJECT;
-      while (object && (type == null || id <= 0) && parser.nextToken() == JsonToken.FIELD_NAME) {
+      while (object && (type == null || id <= 0) && parser.nextToken() == JsonToken.PROPERTY_NAME) {
         String field = parser.currentName();
         JsonToken value = parser.nextToken();
         if (field.equals("type") && value == JsonToken.VALUE_STRING) {
-          type = parser.getText();
+          type = parser.getString();
         } else if (field.equals("id") && value == JsonToken.VALUE_NUMBER_INT) {
           id = parser.getLongValue();
         }
         parser.skipChildren();
       }
-    } catch (IOException _) {
+    } catch (JacksonException _) {
       return Optional.empty();
     }
     return type == null || id <= 0 ? Optional.empty() : Optional.of(new Envelope(type, id));

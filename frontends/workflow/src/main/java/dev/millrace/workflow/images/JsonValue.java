@@ -1,14 +1,15 @@
 package dev.millrace.workflow.images;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// A JSON value in a container image's manifest or configuration. A missing or null value reads as
 /// empty, and a value of the wrong type is rejected as a damaged image.
@@ -18,19 +19,18 @@ record JsonValue(@Nullable Object value) {
   private static final JsonFactory FACTORY = new JsonFactory();
 
   static JsonValue parse(byte[] json) {
-    try (JsonParser parser = FACTORY.createParser(json)) {
+    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), json)) {
       return new JsonValue(read(parser, parser.nextToken()));
-    } catch (IOException _) {
+    } catch (JacksonException _) {
       throw invalid();
     }
   }
 
-  private static @Nullable Object read(JsonParser parser, @Nullable JsonToken token)
-      throws IOException {
+  private static @Nullable Object read(JsonParser parser, @Nullable JsonToken token) {
     return switch (token) {
       case START_OBJECT -> {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        for (String name; (name = parser.nextFieldName()) != null; ) {
+        for (String name; (name = parser.nextName()) != null; ) {
           fields.put(name, read(parser, parser.nextToken()));
         }
         yield fields;
@@ -42,7 +42,7 @@ record JsonValue(@Nullable Object value) {
         }
         yield items;
       }
-      case VALUE_STRING -> parser.getText();
+      case VALUE_STRING -> parser.getString();
       case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> parser.getNumberValue();
       case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
       case VALUE_NULL -> null;

@@ -2,7 +2,6 @@ package dev.millrace.workflow.images;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -25,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /// Downloads one container image from a registry by running the tool skopeo. Not thread-safe.
 ///
@@ -90,7 +90,7 @@ final class Skopeo {
                   Base64.getEncoder().encodeToString(secret),
                   token
                       ? new String(
-                          JsonStringEncoder.getInstance().quoteAsString(chosen.get().password()))
+                          JsonStringEncoder.getInstance().quoteAsCharArray(chosen.get().password()))
                       : ""));
       options.add("authfile=" + file);
     }

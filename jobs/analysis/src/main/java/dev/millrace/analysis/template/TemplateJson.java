@@ -2,15 +2,11 @@ package dev.millrace.analysis.template;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.tables.Dialect;
 import dev.millrace.tables.TimeFormat;
-import java.io.IOException;
 import java.nio.charset.Charset;
 import java.time.DateTimeException;
 import java.time.ZoneId;
@@ -26,6 +22,9 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /// Parses, validates and serializes analysis templates as JSON. A template holds the settings for
 /// reading and analysing a recording of vital signs, such as its time format and its columns. Every
@@ -51,7 +50,7 @@ public final class TemplateJson {
     Template template;
     try {
       template = RecordJson.strict(bytes, Template.class);
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw unreadable(e);
     }
     validate(template);
@@ -132,21 +131,22 @@ public final class TemplateJson {
   }
 
   /// Turns an exception from the JSON parser into a message for the user.
-  private static MillraceException unreadable(IOException e) {
+  private static MillraceException unreadable(JacksonException e) {
     // A syntax error may be thrown directly, or as the cause of another exception.
-    if ((e instanceof JsonParseException ? e : e.getCause()) instanceof JsonParseException syntax) {
+    if ((e instanceof StreamReadException ? e : e.getCause())
+        instanceof StreamReadException syntax) {
       return invalid("", "not JSON in line " + syntax.getLocation().getLineNr(), "correct it");
     }
-    if (!(e instanceof JsonMappingException mapping) || mapping.getPath().isEmpty()) {
+    if (e.getPath().isEmpty()) {
       return invalid("", "not a JSON object", SEE_REFERENCE);
     }
     // Format the path of the invalid field, such as `columns[2].min`, without the leading dot.
     String field =
-        mapping.getPath().stream()
+        e.getPath().stream()
             .map(step ->
-                step.getFieldName() == null
+                step.getPropertyName() == null
                     ? "[" + step.getIndex() + "]"
-                    : "." + step.getFieldName())
+                    : "." + step.getPropertyName())
             .collect(Collectors.joining())
             .substring(1);
     return invalid(

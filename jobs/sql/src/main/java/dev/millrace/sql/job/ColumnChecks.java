@@ -2,10 +2,6 @@ package dev.millrace.sql.job;
 
 import static java.util.stream.Collectors.joining;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.sql.Column;
 import dev.millrace.sql.ColumnCheck;
@@ -29,6 +25,12 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /// Stops a statement with a question if it uses a column in a way that one of the column's
 /// [ColumnCheck]s affects. A query whose columns have no checks costs nothing here. Not
@@ -53,7 +55,13 @@ final class ColumnChecks {
 
   /// Defers the loading of Jackson until a query needs its plan read.
   private static final class Json {
-    static final ObjectMapper MAPPER = new ObjectMapper();
+    /// Plans nest more deeply than Jackson allows by default.
+    static final ObjectMapper MAPPER =
+        new ObjectMapper(
+            JsonFactory.builder()
+                .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNestingDepth(1_000).build())
+                .build());
   }
 
   private final Engine engine;
@@ -157,7 +165,7 @@ final class ColumnChecks {
     }
     PlanReader plans = reader;
     JsonNode result = plan(statement);
-    if (result.path("error_type").asText().matches("binder|catalog|parser")) {
+    if (result.path("error_type").asString("").matches("binder|catalog|parser")) {
       // Running the statement will report the mistake.
       return List.of();
     }

@@ -1,8 +1,5 @@
 package dev.millrace.sql.job;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.millrace.client.delta.DeltaActions;
 import dev.millrace.client.delta.DeltaActions.FileAction;
 import dev.millrace.client.delta.DeltaActions.Setting;
@@ -34,6 +31,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /// Replays the transaction logs of Delta Lake tables to find their current files, since a table's
 /// folder also holds files that have been replaced. [DeltaActions] parses each file of a log.
@@ -292,7 +293,7 @@ final class DeltaLog {
 
   private void addSchemaColumns(String root, JsonNode schema, Set<String> partitioned) {
     for (JsonNode field : schema.path("fields")) {
-      String name = field.path("name").asText();
+      String name = field.path("name").asString("");
       String type = DeltaTypes.toSql(field.path("type"));
       if (!partitioned.contains(name)) {
         columns.putIfAbsent(name, type);
@@ -338,7 +339,7 @@ final class DeltaLog {
           schema = mapper.readTree(actions.schema().get().json());
           partitionColumns = actions.schema().get().partitionColumns();
         }
-      } catch (IOException _) {
+      } catch (IOException | JacksonException _) {
         throw TableFile.damaged(commit.name());
       }
       live.putAll(added);

@@ -1,9 +1,9 @@
 package dev.millrace.sql.job;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.sql.SqlQuotes;
 import java.util.Map;
 import java.util.StringJoiner;
+import tools.jackson.databind.JsonNode;
 
 /// Translates the column types in the schema of a Delta table to DuckDB's.
 final class DeltaTypes {
@@ -24,8 +24,8 @@ final class DeltaTypes {
 
   /// Returns `VARCHAR` for a string, and for any type that has no counterpart here.
   static String toSql(JsonNode type) {
-    String word = type.asText();
-    return switch (type.path("type").asText()) {
+    String word = type.asString("");
+    return switch (type.path("type").asString("")) {
       case "array" -> toSql(type.path("elementType")) + "[]";
       case "map" ->
           "MAP(%s, %s)".formatted(toSql(type.path("keyType")), toSql(type.path("valueType")));
@@ -41,7 +41,7 @@ final class DeltaTypes {
     var members = new StringJoiner(", ", "STRUCT(", ")").setEmptyValue("VARCHAR");
     for (JsonNode field : fields) {
       members.add(
-          SqlQuotes.identifier(field.path("name").asText()) + " " + toSql(field.path("type")));
+          SqlQuotes.identifier(field.path("name").asString("")) + " " + toSql(field.path("type")));
     }
     return members.toString();
   }

@@ -4,12 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonStreamContext;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.Column;
@@ -43,6 +37,14 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
 
 /// Presents JSON files as one table in a SQL query. DuckDB reads the files, and this class checks
 /// that the types it infers don't change any values. Files whose types agree are read together, as
@@ -128,15 +130,16 @@ final class JsonTable {
     Set<String> fields = new HashSet<>();
     var json = JsonFactory.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
     try (JsonParser parser =
-        json.createParser(TextFile.reader(TableFile.unpacked(file), encoding))) {
+        json.createParser(
+            ObjectReadContext.empty(), TextFile.reader(TableFile.unpacked(file), encoding))) {
       for (int i = 0; i < SAMPLE_TOKENS && parser.nextToken() != null; i++) {
-        boolean inRow = isRow(parser.getParsingContext());
-        if (inRow && parser.hasToken(JsonToken.FIELD_NAME)) {
+        boolean inRow = isRow(parser.streamReadContext());
+        if (inRow && parser.hasToken(JsonToken.PROPERTY_NAME)) {
           fields.add(parser.currentName());
         } else if (parser.hasToken(JsonToken.VALUE_STRING)) {
-          hasAmbiguousTimestamps |= AMBIGUOUS_TIMESTAMP.matcher(parser.getText()).matches();
+          hasAmbiguousTimestamps |= AMBIGUOUS_TIMESTAMP.matcher(parser.getString()).matches();
           if (inRow) {
-            String text = parser.getText();
+            String text = parser.getString();
             iso.merge(parser.currentName(), ISO.matcher(text).matches(), Boolean::logicalAnd);
             if (OUTSIDE_UTC.matcher(text).matches()) {
               zoneChecks.computeIfAbsent(
@@ -145,12 +148,12 @@ final class JsonTable {
           }
         }
       }
+    } catch (IOException | JacksonIOException _) {
+      requireValidText(file);
+      throw TableFile.damaged(file.name());
     } catch (JacksonException _) {
       // Ignore the error: DuckDB accepts more than this parser does, and reports the position of
       // real syntax errors.
-    } catch (IOException _) {
-      requireValidText(file);
-      throw TableFile.damaged(file.name());
     }
     sampledFields.addAll(fields);
     return fields;
@@ -168,7 +171,7 @@ final class JsonTable {
 
   /// Whether the parser is directly inside a row: a top-level object, or an object in a top-level
   /// array.
-  private static boolean isRow(JsonStreamContext context) {
+  private static boolean isRow(TokenStreamContext context) {
     return context.inObject()
         && (context.getParent().inRoot()
             || (context.getParent().inArray() && context.getParent().getParent().inRoot()));
@@ -291,13 +294,13 @@ final class JsonTable {
             || columns.stream().anyMatch(it -> isoFlagsAcrossFiles(it, files).size() > 1);
     Set<List<String>> rounded =
         choice == TypeConflict.Choice.CONVERT ? Set.of() : pathsLosingDigits(files, rows);
-    boolean asText = choice == TypeConflict.Choice.TEXT && !rounded.isEmpty();
-    String call = readJsonCall(files, pathColumn, asText ? columnTypeOptions(rows, rounded) : "");
+    boolean asString = choice == TypeConflict.Choice.TEXT && !rounded.isEmpty();
+    String call = readJsonCall(files, pathColumn, asString ? columnTypeOptions(rows, rounded) : "");
     // With `ASK`, wrap each rounded field in SQL that stops the query with a question as soon as a
     // non-null value is read. `rewritten` applies this to a column and to all its nested fields.
     SqlType.Rewrite askIfRounded =
         (path, _, value) ->
-            rounded.contains(path) && !asText
+            rounded.contains(path) && !asString
                 ? TablePart.valueOrQuestion(
                     value + " IS NOT NULL",
                     TypeConflict.DIGITS.question(first, SqlType.formatPath(path)),

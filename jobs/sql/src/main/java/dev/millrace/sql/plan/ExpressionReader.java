@@ -2,7 +2,6 @@ package dev.millrace.sql.plan;
 
 import static java.util.stream.Collectors.toSet;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.sql.plan.ColumnUse.Origin;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /// Follows file columns through the bound expressions of a plan, and reports each [Usage]. DuckDB
 /// has already expanded macros, stars and aliases, and made all casts explicit.
@@ -68,8 +68,8 @@ record ExpressionReader(Optional<String> zone, Consumer<ColumnUse> uses) {
   private static final Pattern TAKES_PART = Pattern.compile("date_?(?:part|trunc|diff)");
 
   Value evaluate(JsonNode expression, List<Value> input) {
-    String type = expression.path("return_type").path("id").asText();
-    return switch (expression.path("expression_class").asText()) {
+    String type = expression.path("return_type").path("id").asString("");
+    return switch (expression.path("expression_class").asString("")) {
       case "BOUND_REF" -> {
         Value column = PlanReader.column(input, expression.path("index"));
         if (!column.type().isEmpty() && !column.type().equals(type)) {
@@ -84,7 +84,7 @@ record ExpressionReader(Optional<String> zone, Consumer<ColumnUse> uses) {
         JsonNode constant = expression.path("value");
 
         yield new Value(
-            constant.path("type").path("id").asText(),
+            constant.path("type").path("id").asString(""),
             Set.of(),
             literal(constant),
             /* localTime= */ false,
@@ -108,7 +108,8 @@ record ExpressionReader(Optional<String> zone, Consumer<ColumnUse> uses) {
           "BOUND_AGGREGATE",
           "BOUND_WINDOW" ->
           call(expression, type, input);
-      default -> throw new UnreadablePlanException(expression.path("expression_class").asText());
+      default ->
+          throw new UnreadablePlanException(expression.path("expression_class").asString(""));
     };
   }
 
@@ -117,19 +118,19 @@ record ExpressionReader(Optional<String> zone, Consumer<ColumnUse> uses) {
     JsonNode value = constant.path("value");
     JsonNode type = constant.path("type");
     // A DECIMAL is stored as an integer, without its point.
-    return value.isNumber() && NUMERIC.matcher(type.path("id").asText()).matches()
+    return value.isNumber() && NUMERIC.matcher(type.path("id").asString("")).matches()
         ? value
             .decimalValue()
-            .movePointLeft(type.path("type_info").path("scale").asInt())
+            .movePointLeft(type.path("type_info").path("scale").asInt(0))
             .toString()
-        : value.isTextual() ? value.asText() : "";
+        : value.isString() ? value.asString("") : "";
   }
 
   private Value call(JsonNode call, String type, List<Value> input) {
     List<Value> arguments =
         call.path("children").valueStream().map(it -> evaluate(it, input)).toList();
     readClauses(call, arguments, input);
-    String kind = call.path("type").asText();
+    String kind = call.path("type").asString("");
     if (kind.equals("OPERATOR_CAST") && !arguments.isEmpty()) {
       return cast(arguments.getFirst(), type);
     }
@@ -144,7 +145,7 @@ record ExpressionReader(Optional<String> zone, Consumer<ColumnUse> uses) {
     String name =
         path.isEmpty()
             ? kind.toLowerCase(Locale.ROOT).replaceFirst("^window_", "")
-            : path.path(path.size() - 1).asText();
+            : path.path(path.size() - 1).asString("");
     // `list_max(x)` is a macro for `list_aggr(x, 'max')`.
     if (AGGREGATES_LIST.matcher(name).matches() && arguments.size() > 1) {
       name = arguments.get(1).literal().toLowerCase(Locale.ROOT);
@@ -162,8 +163,8 @@ record ExpressionReader(Optional<String> zone, Consumer<ColumnUse> uses) {
   /// Reads the `DISTINCT`, `FILTER`, `PARTITION BY` and `ORDER BY` of an aggregate or a window.
   private void readClauses(JsonNode call, List<Value> arguments, List<Value> input) {
     boolean distinct =
-        call.path("distinct").asBoolean()
-            || call.path("aggregate_type").asText().equals("DISTINCT");
+        call.path("distinct").asBoolean(false)
+            || call.path("aggregate_type").asString("").equals("DISTINCT");
     if (distinct) {
       recordEach(Usage.EQUALITY, arguments);
     }
@@ -213,9 +214,9 @@ record ExpressionReader(Optional<String> zone, Consumer<ColumnUse> uses) {
   private static boolean dividesAnHour(JsonNode expression, Value width) {
     JsonNode interval = expression.path("value").path("value");
     return interval.has("micros")
-        ? interval.path("months").asInt() == 0
-            && interval.path("days").asInt() == 0
-            && interval.path("micros").asLong() <= TimeUnit.HOURS.toMicros(1)
+        ? interval.path("months").asInt(0) == 0
+            && interval.path("days").asInt(0) == 0
+            && interval.path("micros").asLong(0) <= TimeUnit.HOURS.toMicros(1)
         : width.literal().matches("(?i)1 ?h[a-z]*|\\d\\d? ?(?:min|s)[a-z]*");
   }
 

@@ -1,6 +1,5 @@
 package dev.millrace.sql.plan;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.sql.plan.ColumnUse.Origin;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /// Follows the columns of a query's files through the plans of its statements, which must be read
 /// in order. Not thread-safe.
@@ -59,7 +59,7 @@ public final class PlanReader {
   }
 
   private List<Value> outputs(JsonNode operator) {
-    String type = operator.path("type").asText().replaceFirst("^LOGICAL_", "");
+    String type = operator.path("type").asString("").replaceFirst("^LOGICAL_", "");
     if (type.endsWith("_CTE")) {
       return commonTable(type, operator);
     }
@@ -69,7 +69,7 @@ public final class PlanReader {
     return switch (type) {
       case "GET" -> scan(operator, input);
       case "CTE_REF" ->
-          Optional.ofNullable(commonTables.get(operator.path("cte_index").asLong()))
+          Optional.ofNullable(commonTables.get(operator.path("cte_index").asLong(0)))
               .orElseThrow(() -> new UnreadablePlanException(type));
       case "DUMMY_SCAN" -> unknown(1);
       case "CHUNK_GET" -> unknown(operator.path("chunk_types").size());
@@ -104,7 +104,7 @@ public final class PlanReader {
       }
       case "CREATE_TABLE", "INSERT" -> {
         String table =
-            operator.path(type.equals("INSERT") ? "table_info" : "info").path("table").asText();
+            operator.path(type.equals("INSERT") ? "table_info" : "info").path("table").asString("");
         createdTables.merge(
             table.toLowerCase(Locale.ROOT),
             input,
@@ -112,8 +112,8 @@ public final class PlanReader {
         yield List.of();
       }
       case "SET" -> {
-        if (operator.path("name").asText().equalsIgnoreCase("timezone")) {
-          String zone = operator.path("value").path("value").asText();
+        if (operator.path("name").asString("").equalsIgnoreCase("timezone")) {
+          String zone = operator.path("value").path("value").asString("");
           expressions = new ExpressionReader(Optional.of(zone), uses::add);
         }
         yield List.of();
@@ -130,13 +130,13 @@ public final class PlanReader {
   /// Reads a `WITH` clause. Its first child defines the table, and its second child uses it.
   private List<Value> commonTable(String type, JsonNode operator) {
     List<Value> defined = outputs(operator.path("children").path(0));
-    commonTables.put(operator.path("table_index").asLong(), defined);
+    commonTables.put(operator.path("table_index").asLong(0), defined);
     List<Value> result = outputs(operator.path("children").path(1));
     if (!type.equals("RECURSIVE_CTE")) {
       return result;
     }
     List<Value> all = merged(List.of(defined, result));
-    if (!operator.path("union_all").asBoolean()) {
+    if (!operator.path("union_all").asBoolean(false)) {
       expressions.recordEach(Usage.EQUALITY, all);
     }
     return all;
@@ -145,15 +145,15 @@ public final class PlanReader {
   /// Reads a scan of a table or a table function. A column index beyond the table's columns means a
   /// virtual column such as the row id.
   private List<Value> scan(JsonNode operator, List<Value> input) {
-    String table = operator.path("function_data").path("table").asText();
+    String table = operator.path("function_data").path("table").asString("");
     List<Value> created = createdTables.getOrDefault(table.toLowerCase(Locale.ROOT), List.of());
     List<Value> columns = new ArrayList<>();
     for (JsonNode column : operator.path("column_indexes")) {
       JsonNode index = column.path("index");
-      int at = index.canConvertToInt() ? index.asInt() : Integer.MAX_VALUE;
-      String type = operator.path("returned_types").path(at).path("id").asText();
+      int at = index.canConvertToInt() ? index.asInt(0) : Integer.MAX_VALUE;
+      String type = operator.path("returned_types").path(at).path("id").asString("");
       if (fileTables.contains(table)) {
-        String name = operator.path("names").path(at).asText().toLowerCase(Locale.ROOT);
+        String name = operator.path("names").path(at).asString("").toLowerCase(Locale.ROOT);
         columns.add(
             new Value(type, Set.of(new Origin(table, name)), "", /* localTime= */ false, Set.of()));
       } else if (table.isEmpty()) {
@@ -172,7 +172,7 @@ public final class PlanReader {
     for (JsonNode condition : operator.path("conditions")) {
       if (condition.hasNonNull("right")) {
         expressions.compare(
-            condition.path("comparison").asText(),
+            condition.path("comparison").asString(""),
             List.of(
                 expressions.evaluate(condition.path("left"), left),
                 expressions.evaluate(condition.path("right"), right)));
@@ -185,7 +185,7 @@ public final class PlanReader {
     }
     List<Value> fromLeft = projected(left, operator.path("left_projection_map"));
     List<Value> fromRight = projected(right, operator.path("right_projection_map"));
-    return switch (operator.path("join_type").asText()) {
+    return switch (operator.path("join_type").asString("")) {
       case "SEMI", "ANTI" -> fromLeft;
       case "RIGHT_SEMI", "RIGHT_ANTI" -> fromRight;
       case "MARK" -> concat(fromLeft, unknown(1));
@@ -205,10 +205,10 @@ public final class PlanReader {
   }
 
   static Value column(List<Value> input, JsonNode position) {
-    if (!position.isInt() || position.asInt() < 0 || position.asInt() >= input.size()) {
+    if (!position.isInt() || position.asInt(0) < 0 || position.asInt(0) >= input.size()) {
       throw new UnreadablePlanException("column " + position);
     }
-    return input.get(position.asInt());
+    return input.get(position.asInt(0));
   }
 
   /// Combines the branches of a union by position.

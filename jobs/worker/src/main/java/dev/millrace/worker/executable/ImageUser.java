@@ -1,7 +1,5 @@
 package dev.millrace.worker.executable;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.model.image.ImageSettings;
 import dev.millrace.program.StoredFile;
 import dev.millrace.sandbox.files.ImageFiles;
@@ -14,6 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The user of a container image, and the folders to which that user expects to write. They come
 /// from the image's original configuration, because [ImageSettings] doesn't include them.
@@ -49,7 +50,7 @@ record ImageUser(String user, List<String> volumes) {
     try {
       byte[] json = ImageSettings.configInArchive(head.toByteArray());
       return parse(new ObjectMapper().readTree(json).path("config"));
-    } catch (IOException _) {
+    } catch (IOException | JacksonException _) {
       // `millrace environments add` stores a valid configuration, so another tool made this
       // archive.
       return ROOT;
@@ -57,7 +58,7 @@ record ImageUser(String user, List<String> volumes) {
   }
 
   private static ImageUser parse(JsonNode config) {
-    String user = config.path("User").asText("").split(":", -1)[0];
+    String user = config.path("User").asString("").split(":", -1)[0];
     return new ImageUser(
         user.isEmpty() ? ROOT.user() : user,
         config.path("Volumes").properties().stream().map(Map.Entry::getKey).toList());

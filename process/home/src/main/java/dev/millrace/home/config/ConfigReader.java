@@ -1,13 +1,5 @@
 package dev.millrace.home.config;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
-import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -45,6 +37,14 @@ import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
+import tools.jackson.dataformat.toml.TomlMapper;
 
 /// Reads `millrace.toml`. An unknown key, a wrong type or an out-of-range value keeps the node from
 /// starting, with a message that gives the key and the expected value.
@@ -96,7 +96,7 @@ public final class ConfigReader {
 
   private void set(String path, String text) {
     if (isSignInSetting(path)) {
-      addSignInSetting(path, TextNode.valueOf(text));
+      addSignInSetting(path, StringNode.valueOf(text));
       return;
     }
     ConfigKey key = requireKnownKey(path);
@@ -106,7 +106,7 @@ public final class ConfigReader {
   /// Converts the text of an override to the value that the TOML file would have produced.
   static JsonNode value(ConfigKey key, String text) {
     return switch (key.unit()) {
-      case TEXT, BYTES -> TextNode.valueOf(text);
+      case TEXT, BYTES -> StringNode.valueOf(text);
       case COUNT, DAYS, SECONDS, MILLISECONDS -> parseNumberOrKeepText(text);
       case PATHS, TEXTS -> {
         ArrayNode entries = JsonNodeFactory.instance.arrayNode();
@@ -122,7 +122,7 @@ public final class ConfigReader {
     try {
       return LongNode.valueOf(Long.parseLong(text));
     } catch (NumberFormatException e) {
-      return TextNode.valueOf(text);
+      return StringNode.valueOf(text);
     }
   }
 
@@ -149,7 +149,7 @@ public final class ConfigReader {
         throw invalidSetting("it is larger than 1 MiB", "keep only settings in it");
       }
       return new TomlMapper().readTree(new ConfigText(this::invalidSetting).normalize(bytes));
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       String line = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
       throw invalidSetting("not TOML" + line + ": " + e.getOriginalMessage(), "correct that line");
     } catch (IOException e) {
@@ -183,11 +183,11 @@ public final class ConfigReader {
 
   private void addSignInSetting(String path, JsonNode node) {
     List<JsonNode> lines = node.isArray() ? node.valueStream().toList() : List.of(node);
-    if (!lines.stream().allMatch(line -> line.isTextual() || line.isIntegralNumber())) {
+    if (!lines.stream().allMatch(line -> line.isString() || line.isIntegralNumber())) {
       throw invalidSetting(
           path + " must be a string, an integer or a list of strings", "write it in quotes");
     }
-    String text = lines.stream().map(JsonNode::asText).collect(Collectors.joining("\n"));
+    String text = lines.stream().map(it -> it.asString("")).collect(Collectors.joining("\n"));
     try {
       // This call only validates the value.
       var _ = SignInSettings.DEFAULTS.with(Map.of(path, text));
@@ -376,11 +376,11 @@ public final class ConfigReader {
     if (value == null) {
       return List.of();
     }
-    if (!value.isArray() || !value.valueStream().allMatch(JsonNode::isTextual)) {
+    if (!value.isArray() || !value.valueStream().allMatch(JsonNode::isString)) {
       throw invalidSetting(
           key.path() + " must be a list of strings", "write [\"first\", \"second\"]");
     }
-    return value.valueStream().map(JsonNode::textValue).toList();
+    return value.valueStream().map(JsonNode::stringValue).toList();
   }
 
   private ClusterConfig cluster() {
@@ -438,10 +438,10 @@ public final class ConfigReader {
     if (value == null) {
       return key.defaultText();
     }
-    if (!value.isTextual() || value.textValue().isBlank()) {
+    if (!value.isString() || value.stringValue().isBlank()) {
       throw invalidSetting(key.path() + " must be a string", "write it in quotes");
     }
-    return value.textValue();
+    return value.stringValue();
   }
 
   private long number(ConfigKey key) {
@@ -452,8 +452,8 @@ public final class ConfigReader {
       number = bytes ? ByteUnits.parse(key.defaultText()) : Long.parseLong(key.defaultText());
     } else if (value.canConvertToLong() && value.isIntegralNumber()) {
       number = value.longValue();
-    } else if (value.isTextual() && bytes) {
-      number = size(key, value.textValue());
+    } else if (value.isString() && bytes) {
+      number = size(key, value.stringValue());
     } else {
       throw invalidSetting(
           key.path() + " is not a number", "use " + key.unit().describeExpectedValue());
@@ -488,12 +488,12 @@ public final class ConfigReader {
     }
     List<Path> paths = new ArrayList<>();
     for (JsonNode entry : value) {
-      if (!entry.isTextual() || !isAbsolutePath(entry.textValue())) {
+      if (!entry.isString() || !isAbsolutePath(entry.stringValue())) {
         throw invalidSetting(
             key.path() + " has an entry that is not an absolute path",
             "use an absolute path such as \"/first/folder\"");
       }
-      paths.add(Path.of(entry.textValue()));
+      paths.add(Path.of(entry.stringValue()));
     }
     return paths;
   }

@@ -1,8 +1,5 @@
 package dev.millrace.home.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import dev.millrace.base.Text;
 import dev.millrace.home.HomeFiles;
 import java.io.IOException;
@@ -12,6 +9,9 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.toml.TomlMapper;
 
 /// The settings that govern the store's data rather than a particular machine. They are included in
 /// backups.

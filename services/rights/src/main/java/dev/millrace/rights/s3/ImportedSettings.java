@@ -2,7 +2,6 @@ package dev.millrace.rights.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Access;
@@ -35,6 +34,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /// Copies a bucket's settings, such as its policy and lifecycle rules, during an import from
 /// another S3 server. A setting is changed only if it is unset, or still has the value from an
@@ -229,7 +229,7 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
         node.isObject()
             ? node.properties().stream().map(it -> it.getKey() + ":" + canonicalForm(it.getValue()))
             : node.valueStream().map(ImportedSettings::canonicalForm);
-    return node.isContainerNode()
+    return node.isContainer()
         ? members.sorted().collect(Collectors.joining(",", "[", "]"))
         : node.toString();
   }

@@ -2,10 +2,6 @@ package dev.millrace.rights.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.RecordJson;
@@ -17,6 +13,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Translates a policy written for MinIO into the AWS-style language that
 /// [Policy#parseAccountPolicy] parses. Where an exact translation is impossible, an `Allow` is
@@ -83,7 +83,7 @@ final class MinioPolicy {
   static void check(String json) {
     String text = json.replace("${aws:userid}", Policy.USER_NAME);
     for (JsonNode statement : Policy.statementsIn(text)) {
-      if (!statement.path("Effect").asText().matches("Allow|Deny")) {
+      if (!statement.path("Effect").asString("").matches("Allow|Deny")) {
         throw Policy.invalid("an Effect must be Allow or Deny");
       }
       List<String> unsupported = new ArrayList<>();
@@ -128,7 +128,7 @@ final class MinioPolicy {
   /// 2. Actions on objects (`need().onObject()`) that MinIO authorizes by the object's name.
   /// 3. Actions on objects that MinIO authorizes only by the bucket's name.
   private void add(JsonNode source) {
-    boolean allows = source.path("Effect").asText().equals("Allow");
+    boolean allows = source.path("Effect").asString("").equals("Allow");
     List<String> unknown =
         texts(source.path("Action")).stream()
             .filter(pattern -> !matchesSupportedAction(pattern))
@@ -281,7 +281,7 @@ final class MinioPolicy {
   }
 
   private static List<String> texts(JsonNode node) {
-    return values(node).map(JsonNode::asText).toList();
+    return values(node).map(it -> it.asString("null")).toList();
   }
 
   /// Returns the values of a field that may hold an array, a single value or nothing.

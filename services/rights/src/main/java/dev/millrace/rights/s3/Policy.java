@@ -1,10 +1,5 @@
 package dev.millrace.rights.s3;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.access.Caller;
@@ -26,6 +21,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /// A parsed AWS-style policy of a bucket, an account or an access key. Has no side effects.
 ///
@@ -254,14 +253,13 @@ record Policy(List<Statement> statements) {
       root =
           JsonMapper.builder()
               .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-              .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
               .build()
               .readTree(json);
-    } catch (JsonProcessingException _) {
+    } catch (JacksonException _) {
       throw invalid("it is not JSON, or has a field twice");
     }
     requireFields(root, Set.of("Version", "Id", "ID", "Statement"));
-    if (!Set.of("2012-10-17", "2008-10-17").contains(root.path("Version").asText("2012-10-17"))) {
+    if (!Set.of("2012-10-17", "2008-10-17").contains(root.path("Version").asString("2012-10-17"))) {
       throw invalid("its Version is not 2012-10-17");
     }
     return oneOrMore(root.path("Statement"), "Statement");
@@ -270,7 +268,7 @@ record Policy(List<Statement> statements) {
   private static Statement statement(
       JsonNode node, Choice principals, UnaryOperator<String> resource) {
     requireFields(node, FIELDS);
-    String effect = node.path("Effect").asText();
+    String effect = node.path("Effect").asString("");
     // `Deny` is always valid, and `Allow` is valid only without `NotPrincipal`.
     if (!effect.equals("Deny") && (!effect.equals("Allow") || node.has("NotPrincipal"))) {
       throw invalid("an Effect must be Allow or Deny, and Deny with NotPrincipal");
@@ -359,10 +357,11 @@ record Policy(List<Statement> statements) {
   private static List<String> texts(JsonNode node, String what) {
     List<JsonNode> values = oneOrMore(node, what);
     if (!values.stream()
-        .allMatch(it -> it.isValueNode() && !it.asText().replace(USER_NAME, "").contains("${"))) {
+        .allMatch(
+            it -> it.isValueNode() && !it.asString("").replace(USER_NAME, "").contains("${"))) {
       throw invalid(what + " must be strings, and the only supported variable is " + USER_NAME);
     }
-    return values.stream().map(JsonNode::asText).toList();
+    return values.stream().map(it -> it.asString("null")).toList();
   }
 
   static List<JsonNode> oneOrMore(JsonNode node, String what) {

@@ -2,9 +2,6 @@ package dev.millrace.rights.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.AccessOperations.AccessEntry;
 import dev.millrace.client.operation.AccessOperations.Basis;
@@ -22,6 +19,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Finds whom a bucket policy grants access to, as part of an access review of a `ReviewTarget` (a
 /// bucket, or a path in it). Each `AccessFinding` is one way to reach the files, together with an

@@ -2,8 +2,6 @@ package dev.millrace.rights.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.Text;
 import dev.millrace.client.access.Right;
@@ -34,6 +32,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Updates S3 bucket policies when files are moved or renamed. If a resource pattern in a policy
 /// spells out the old name, it is rewritten: moving `lab/a/` to `lab/b/` turns `lab/a/*` into
@@ -61,7 +61,9 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
   private record Patterns(
       Policy.Statement statement, ObjectNode parent, String field, String head, boolean restricts) {
     List<String> values() {
-      return Policy.oneOrMore(parent.path(field), field).stream().map(JsonNode::asText).toList();
+      return Policy.oneOrMore(parent.path(field), field).stream()
+          .map(it -> it.asString("null"))
+          .toList();
     }
   }
 

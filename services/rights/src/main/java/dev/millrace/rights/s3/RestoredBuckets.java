@@ -2,8 +2,6 @@ package dev.millrace.rights.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.client.s3.Acl;
 import dev.millrace.client.s3.BucketAccess;
@@ -23,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Removes the access that bucket policies and bucket ACLs grant in a restored catalog, when no
 /// newer catalog is available to show what has been revoked since the snapshot. Restrictions are
@@ -96,7 +96,7 @@ public final class RestoredBuckets {
     List<JsonNode> all =
         statements.isArray() ? statements.valueStream().toList() : List.of(statements);
     List<JsonNode> denials =
-        all.stream().filter(it -> it.path("Effect").asText().equals("Deny")).toList();
+        all.stream().filter(it -> it.path("Effect").asString("").equals("Deny")).toList();
     if (denials.size() == all.size()) {
       return Optional.of(policy);
     }

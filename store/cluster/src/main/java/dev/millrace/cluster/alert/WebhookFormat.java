@@ -1,11 +1,11 @@
 package dev.millrace.cluster.alert;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /// Formats a notice as the request that a chat service expects. Text is escaped so that a file name
 /// in a notice can't become a mention or a disguised link.
@@ -90,6 +90,6 @@ public enum WebhookFormat {
   }
 
   private static String quote(String text) {
-    return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+    return '"' + new String(JsonStringEncoder.getInstance().quoteAsCharArray(text)) + '"';
   }
 }

@@ -3,8 +3,6 @@ package dev.millrace.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.model.JobId;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskAttempt.Outcome;
@@ -19,6 +17,8 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Public recordings are analysed on `millrace local 3` while a worker is killed.
 @Tag("full")

@@ -2,7 +2,6 @@ package dev.millrace.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.system.process.Cli;
 import dev.millrace.testkit.BackupScript;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /// `read_backup.py` extracts erasure-coded files from the backup of a cluster.
 @Tag("full")
@@ -32,7 +32,7 @@ final class StripedBackupScriptTest {
       cluster.ok("put", "in/", "cold/");
       assertThat(cluster.ok("stat", "cold/9000000")).contains("erasure(2,1)");
       String added = cluster.ok("backup", "init", "usb", "--json");
-      key = new ObjectMapper().readTree(added).required("recoveryKey").asText();
+      key = new ObjectMapper().readTree(added).required("recoveryKey").asString();
       cluster.ok("backup", "run");
     }
     var script = new BackupScript(work, key);

@@ -3,7 +3,6 @@ package dev.millrace.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.base.Clock;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.home.GatewayList;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /// A bucket with `erasure(2,1)` on `local 3` does all that a replicated one does.
 @Tag("full")

@@ -2,8 +2,6 @@ package dev.millrace.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.Digests;
 import dev.millrace.system.process.Growth;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Mistakes of people and scripts, with real processes. One line must say what is wrong and what to
 /// do, and nothing may be stored or left behind.
@@ -229,7 +229,7 @@ final class BadInputTest {
     JsonNode programs = new ObjectMapper().readTree(cli.run(elsewhere, "run", "--json").out());
     assertThat(programs).hasSizeGreaterThan(9);
     for (JsonNode program : programs) {
-      String name = program.get("name").asText();
+      String name = program.get("name").asString();
       assertThat(Cli.of(home, temp).call("run", name, "--help").out())
           .startsWith("Usage: millrace run " + name)
           .contains("\nExample:\n  millrace run " + name + " ");

@@ -2,8 +2,6 @@ package dev.millrace.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.base.Clock;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.UpNode;
@@ -15,6 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// A job that ends its node. The home must stay usable, and the job must not end every later node.
 @Tag("full")
@@ -42,7 +42,7 @@ final class DeadlyJobTest {
     dieWith(id);
     assertThatTheHomeWorks(id, "accepted");
     try (UpNode _ = UpNode.start(cli)) {
-      assertThat(job(id).path("state").asText()).isEqualTo("failed");
+      assertThat(job(id).path("state").asString()).isEqualTo("failed");
       String shown = cli.run("job", id).out();
       assertThat(shown)
           .contains("failure   job " + id + ": the node ended abnormally twice while")
@@ -73,7 +73,7 @@ final class DeadlyJobTest {
       awaitRunning(id);
       assertThat(node.stop()).isZero();
     }
-    assertThat(job(id).path("state").asText()).isEqualTo("accepted");
+    assertThat(job(id).path("state").asString()).isEqualTo("accepted");
     assertThat(cli.run("cancel", id).status()).isZero();
   }
 
@@ -111,8 +111,8 @@ final class DeadlyJobTest {
     long deadline = Clock.system().nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
     while (Clock.system().nanoTime() < deadline) {
       for (JsonNode job : JSON.readTree(cli.run("jobs", "--json").out())) {
-        String found = job.path("id").asText();
-        if ((id.isEmpty() || id.equals(found)) && job.path("state").asText().equals("running")) {
+        String found = job.path("id").asString();
+        if ((id.isEmpty() || id.equals(found)) && job.path("state").asString().equals("running")) {
           return found;
         }
       }
@@ -129,6 +129,6 @@ final class DeadlyJobTest {
     assertThat(cli.run("get", "lab/f").out()).isEqualTo("one\ntwo\n");
     Cli.Result jobs = cli.run("jobs", "--json");
     assertThat(jobs.status()).isZero();
-    assertThat(job(id).path("state").asText()).isEqualTo(state);
+    assertThat(job(id).path("state").asString()).isEqualTo(state);
   }
 }

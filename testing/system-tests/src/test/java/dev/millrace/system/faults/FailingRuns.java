@@ -2,8 +2,6 @@ package dev.millrace.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.UpNode;
 import dev.millrace.testkit.Await;
@@ -15,6 +13,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// A node for running commands that fail. It checks the messages of each failure, and that nothing
 /// is left.
@@ -90,16 +90,16 @@ final class FailingRuns implements AutoCloseable {
     nothingIsLeft();
 
     JsonNode job = lastJob();
-    String id = job.get("id").asText();
-    assertThat(job.get("state").asText()).isEqualTo("failed");
+    String id = job.get("id").asString();
+    assertThat(job.get("state").asString()).isEqualTo("failed");
     JsonNode failure = json("job", id, "--json").get("failures").get(0);
-    String message = failure.get("message").asText();
+    String message = failure.get("message").asString();
     assertThat(run.err().contains("last lines of standard error:"))
-        .isEqualTo(!failure.get("log").asText().isBlank());
+        .isEqualTo(!failure.get("log").asString().isBlank());
     assertThat(firstLine).isEqualTo("millrace: " + message + ", and see 'millrace job " + id + "'");
     assertThat(failure.get("attempt").asInt()).isEqualTo(2);
-    String nodeId = json("nodes", "--json").get(0).get("id").asText();
-    assertThat(failure.get("node").asText()).isEqualTo(nodeId);
+    String nodeId = json("nodes", "--json").get(0).get("id").asString();
+    assertThat(failure.get("node").asString()).isEqualTo(nodeId);
     String card = cli.run("job", id).out();
     assertThat(card)
         .contains("task      0, attempt 2 on node " + nodeId)
@@ -111,7 +111,7 @@ final class FailingRuns implements AutoCloseable {
   private String lastLog(String id) throws Exception {
     for (JsonNode log : json("logs", id, "--json")) {
       if (log.get("attempt").asInt() == 2) {
-        return log.get("log").asText();
+        return log.get("log").asString();
       }
     }
     return "";
@@ -131,7 +131,7 @@ final class FailingRuns implements AutoCloseable {
   /// closes a job's reusable sandbox in the background, after the job has ended.
   void nothingIsLeft() throws Exception {
     JsonNode stored = json("ls", "--recursive", "lab", "--json");
-    assertThat(stored.findValuesAsText("key")).containsExactly("in");
+    assertThat(stored.findValuesAsString("key")).containsExactly("in");
     Path attempts = cli.home().resolve("sandbox").resolve("attempts");
     Await.until("the removal of the attempts' files", () -> filesIn(attempts), List::isEmpty);
   }

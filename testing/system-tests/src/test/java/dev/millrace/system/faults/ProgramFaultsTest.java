@@ -71,7 +71,7 @@ final class ProgramFaultsTest extends AbstractRunsTest {
     Path foreign = Files.write(temp.resolve("foreign"), program);
     Failed refused =
         runs.fails("Exec format error'", remedy, "foreign", "--ship", foreign.toString());
-    assertThat(refused.failure().get("kind").asText()).isEqualTo("program");
+    assertThat(refused.failure().get("kind").asString()).isEqualTo("program");
     assertThat(refused.log()).contains("/program/foreign").contains("Exec format error");
   }
 
@@ -82,7 +82,7 @@ final class ProgramFaultsTest extends AbstractRunsTest {
             "exit code 3, 'no such colour'",
             "correct the command or its input",
             "echo first >&2; echo 'no such colour' >&2; exit 3");
-    assertThat(failed.failure().get("kind").asText()).isEqualTo("program");
+    assertThat(failed.failure().get("kind").asString()).isEqualTo("program");
     assertThat(failed.failure().get("inputOffset").asLong()).isZero();
     assertThat(failed.failure().get("inputBytes").asLong()).isEqualTo(FailingRuns.LINES.length());
     assertThat(failed.card()).contains("stderr    first").contains("8 B from byte 0");
@@ -133,7 +133,7 @@ final class ProgramFaultsTest extends AbstractRunsTest {
                 "--files",
                 "--max-output",
                 "1MiB"));
-    assertThat(limits).allMatch(limit -> limit.failure().get("kind").asText().equals("limit"));
+    assertThat(limits).allMatch(limit -> limit.failure().get("kind").asString().equals("limit"));
     runs.fails(
         "its temporary files exceeded 2.00 MiB (doubled from 1.00 MiB for the retry)",
         "allow more with --scratch",
@@ -169,8 +169,8 @@ final class ProgramFaultsTest extends AbstractRunsTest {
     assertThat(run.status()).as(run.err()).isZero();
     assertThat(run.err()).isEmpty();
     assertThat(run.out()).isEqualTo(FailingRuns.LINES);
-    String id = runs.lastJob().get("id").asText();
-    String log = runs.json("logs", id, "--json").get(0).get("log").asText();
+    String id = runs.lastJob().get("id").asString();
+    String log = runs.json("logs", id, "--json").get(0).get("log").asString();
     assertThat(log.getBytes(UTF_8)).hasSize(LOG_BYTES);
     assertThat(log).endsWith("\0\0the end\n");
   }
@@ -191,7 +191,7 @@ final class ProgramFaultsTest extends AbstractRunsTest {
       try (BufferedReader said = run.errorReader(UTF_8)) {
         ProcessHandle program = FailingRuns.awaitProcess(run, number);
         if (how.equals("cancel")) {
-          String id = runs.lastJob().get("id").asText();
+          String id = runs.lastJob().get("id").asString();
           assertThat(cli.run("cancel", id).out()).isEqualTo("job " + id + " cancelled\n");
         } else {
           LoopDisk.run("kill", "-" + how, Long.toString(run.pid()));
@@ -203,7 +203,7 @@ final class ProgramFaultsTest extends AbstractRunsTest {
       } finally {
         run.destroyForcibly();
       }
-      assertThat(runs.lastJob().get("state").asText()).isEqualTo("cancelled");
+      assertThat(runs.lastJob().get("state").asString()).isEqualTo("cancelled");
       assertThat(FailingRuns.processes(number)).isEmpty();
       runs.nothingIsLeft();
     }

@@ -3,7 +3,6 @@ package dev.millrace.system.faults;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.system.process.Cli;
 import java.io.BufferedReader;
 import java.nio.file.Files;
@@ -12,6 +11,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /// Inputs that disappear while a command reads them, and answers whose target is occupied.
 @Tag("full")
@@ -53,7 +53,7 @@ final class RunPlacesTest extends AbstractRunsTest {
     }
     assertThat(run.exitValue()).isZero();
     assertThat(answer).hasSameBinaryContentAs(large);
-    assertThat(runs.lastJob().get("state").asText()).isEqualTo("succeeded");
+    assertThat(runs.lastJob().get("state").asString()).isEqualTo("succeeded");
   }
 
   @Test
@@ -69,7 +69,7 @@ final class RunPlacesTest extends AbstractRunsTest {
     assertThat(cli.run("get", "answers/a").out()).isEqualTo("second\n");
     JsonNode versions = runs.json("versions", "answers/a", "--json");
     assertThat(versions).hasSize(2);
-    String first = versions.get(1).get("version").asText();
+    String first = versions.get(1).get("version").asString();
     assertThat(cli.run("get", "--version", first, "answers/a").out()).isEqualTo("first\n");
   }
 

@@ -135,7 +135,7 @@ final class SandboxFaultsTest extends AbstractRunsTest {
         program = FailingRuns.awaitProcess(run, number);
         groups = groupsOf(program);
         assertThat(groups).isNotEmpty();
-        String id = own.lastJob().get("id").asText();
+        String id = own.lastJob().get("id").asString();
         assertThat(own.cli().run("cancel", id).status()).isZero();
         assertThat(run.waitFor()).isEqualTo(1);
       } finally {

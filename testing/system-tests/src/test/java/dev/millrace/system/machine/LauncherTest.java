@@ -2,7 +2,6 @@ package dev.millrace.system.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.system.process.Cli;
 import java.nio.file.Files;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 /// The limits that the launcher gives the JVM. `-XX:MaxRAM` stands for the memory of a machine or
 /// of a control group.

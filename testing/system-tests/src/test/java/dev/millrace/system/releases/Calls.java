@@ -1,8 +1,5 @@
 package dev.millrace.system.releases;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.millrace.home.RunningNode;
 import dev.millrace.system.process.Cli;
 import dev.millrace.testkit.Await;
@@ -20,11 +17,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /// Makes the calls of `calls.txt` at a cluster of `millrace local`, and notes the status and the
 /// fields of each answer. That file explains its lines.
 final class Calls implements AutoCloseable {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON =
+      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
   private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
   private static final Pattern OFFERED_HEADER =
       Pattern.compile("x-millrace-.*|etag|last-modified|content-range|accept-ranges");
@@ -56,7 +59,7 @@ final class Calls implements AutoCloseable {
       switch (words[0]) {
         case "let" -> {
           String[] sides = words[1].split(" = ", 2);
-          variables.put(sides[0], last.at(sides[1]).asText("missing"));
+          variables.put(sides[0], last.at(sides[1]).asString("missing"));
         }
         case "omit" -> offer.remove(lastCall, words[1]);
         case "sh" -> offer.add(line, "exit " + cli.shell(expand(words[1])).status());

@@ -1,9 +1,9 @@
 package dev.millrace.system.releases;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /// Reads the routes of a build from its `openapi.json`: who may call each, its parameters, and the
 /// fields of its request and answer. So it finds the optional fields that no call shows.
@@ -17,9 +17,10 @@ final class DescribedRoutes {
       for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
         String subject = "route " + method.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey();
         JsonNode route = method.getValue();
-        offer.add(subject, "for " + route.path("x-permission").asText());
+        offer.add(subject, "for " + route.path("x-permission").asString());
         for (JsonNode parameter : route.path("parameters")) {
-          offer.add(subject, parameter.path("in").asText() + " " + parameter.path("name").asText());
+          offer.add(
+              subject, parameter.path("in").asString() + " " + parameter.path("name").asString());
         }
         addFields(offer, subject, "request ", route.at("/requestBody" + SCHEMA));
         addFields(offer, subject, "answer ", route.at("/responses/200" + SCHEMA));
@@ -30,7 +31,7 @@ final class DescribedRoutes {
   private static void addFields(Offer offer, String subject, String path, JsonNode schema) {
     // An optional field has a list of its type and "null".
     JsonNode types = schema.path("type");
-    String type = (types.isArray() ? types.path(0) : types).asText();
+    String type = (types.isArray() ? types.path(0) : types).asString();
     if (schema.has("enum")) {
       schema.path("enum").forEach(constant -> offer.add(subject, path + "=" + constant));
     } else if (schema.has("items")) {

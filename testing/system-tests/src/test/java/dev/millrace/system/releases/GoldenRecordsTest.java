@@ -3,7 +3,6 @@ package dev.millrace.system.releases;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.client.operation.RecordJson;
@@ -35,6 +34,7 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /// Stored data opens: this build understands each field of each kind of record in the catalog.
 ///

@@ -2,19 +2,23 @@ package dev.millrace.system.releases;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.client.operation.RecordJson;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Flattens JSON, and the records that are written as JSON, to paths such as `.grants[].bucket`.
 final class JsonFields {
   /// It finds the fields of a record as [RecordJson] does.
   private static final ObjectMapper JSON =
-      new ObjectMapper().setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE);
+      JsonMapper.builderWithJackson2Defaults()
+          .changeDefaultVisibility(
+              it -> it.withVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE))
+          .build();
 
   private JsonFields() {}
 
@@ -48,7 +52,11 @@ final class JsonFields {
       return Stream.of(raw.getEnumConstants())
           .map(it -> path + "=\"" + ((Enum<?>) it).name().toLowerCase(Locale.ROOT) + '"');
     } else if (raw.isRecord()) {
-      return JSON.getSerializationConfig().introspect(type).findProperties().stream()
+      var introspector = JSON.serializationConfig().classIntrospectorInstance();
+      return introspector
+          .introspectForSerialization(type, introspector.introspectClassAnnotations(type))
+          .findProperties()
+          .stream()
           .flatMap(field -> declared(path + "." + field.getName(), field.getPrimaryType()));
     }
     throw new AssertionError(

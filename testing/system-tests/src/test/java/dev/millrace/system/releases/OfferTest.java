@@ -45,7 +45,7 @@ final class OfferTest {
       local.awaitOutput("\nready");
       calls.addTo(found, Files.readString(RESOURCES.resolve("calls.txt")));
       DescribedRoutes.addTo(found, calls.answerTo("GET /api/v1/openapi.json"));
-      version = calls.answerTo("millrace --json version").path("version").asText();
+      version = calls.answerTo("millrace --json version").path("version").asString();
       local.stop();
     }
     Files.writeString(Path.of("target/offer.txt"), heading(version) + found.text());

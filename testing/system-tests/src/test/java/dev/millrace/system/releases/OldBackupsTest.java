@@ -2,8 +2,6 @@ package dev.millrace.system.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.BackupOperations;
@@ -21,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Stored data opens: this build verifies, restores and continues the backup of an [OldHome]. Its
 /// second snapshot is incremental, and follows a new master key and an erasure. From release 0.4.0
@@ -59,7 +59,7 @@ final class OldBackupsTest {
             .readTree(withKey(old, "ls --json"))
             .findParents("createdMillis")
             .getFirst();
-    assertThat(withKey(old, "restore --snapshot " + first.path("id").asText() + " 2>&1"))
+    assertThat(withKey(old, "restore --snapshot " + first.path("id").asString() + " 2>&1"))
         .contains("erased since the snapshot are left out (1)");
     List<String> expected =
         old.versions().stream()
@@ -112,7 +112,8 @@ final class OldBackupsTest {
         Files.delete(work.resolve(TARGET).resolve(copies.relativize(copy)));
       }
     }
-    String first = new ObjectMapper().readTree(withKey(old, "ls --json")).findValue("id").asText();
+    String first =
+        new ObjectMapper().readTree(withKey(old, "ls --json")).findValue("id").asString();
     withKey(old, "restore --home first --snapshot " + first);
     withKey(old, "restore");
     try (Millrace node = EmbeddedNode.open(restored())) {

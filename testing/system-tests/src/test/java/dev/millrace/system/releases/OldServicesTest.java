@@ -2,7 +2,6 @@ package dev.millrace.system.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.program.Instructions;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.UpNode;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.ObjectMapper;
 
 /// Stored data opens: a running node goes on with the rules, events, import, links, limited keys
 /// and environment of an [OldHome].
@@ -110,7 +110,7 @@ final class OldServicesTest {
 
   private static List<String> keys(Cli cli, String words) throws Exception {
     String listing = succeed(cli, "\"$MILLRACE\" ls --json -r " + words);
-    return new ObjectMapper().readTree(listing).findValuesAsText("key");
+    return new ObjectMapper().readTree(listing).findValuesAsString("key");
   }
 
   /// The volumes still have the chunk of the erased file.

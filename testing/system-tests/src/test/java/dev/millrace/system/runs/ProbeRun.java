@@ -3,8 +3,6 @@ package dev.millrace.system.runs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.Steps;
 import dev.millrace.client.remote.Gateway;
@@ -31,6 +29,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Runs a piece of Python code once, as one [RunKind] and in the way that a user would.
 ///
@@ -178,7 +178,8 @@ final class ProbeRun implements AutoCloseable {
   private ObjectRef image() throws IOException, InterruptedException {
     JsonNode stored = JSON.readTree(succeed(cli.run("environments", "ls", "--json")).out()).get(0);
     return ObjectRef.current(
-        new BucketName(stored.get("bucket").asText()), new ObjectKey(stored.get("key").asText()));
+        new BucketName(stored.get("bucket").asString()),
+        new ObjectKey(stored.get("key").asString()));
   }
 
   /// Waits for the end. Standard error has the notes and warnings that the user gets.
@@ -248,7 +249,7 @@ final class ProbeRun implements AutoCloseable {
 
   private List<String> jobs() throws IOException, InterruptedException {
     JsonNode jobs = JSON.readTree(succeed(cli.run("jobs", "--json")).out());
-    return jobs.valueStream().map(job -> job.get("id").asText()).toList();
+    return jobs.valueStream().map(job -> job.get("id").asString()).toList();
   }
 
   private void put(String target, String content) throws IOException, InterruptedException {

@@ -2,7 +2,6 @@ package dev.millrace.system.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.system.cluster.Server;
 import dev.millrace.system.process.Cli;
 import java.io.IOException;
@@ -16,6 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /// Runs the command and the variables of the Compose file. It builds no image.
 @Tag("full")
@@ -43,7 +43,7 @@ final class ContainerFilesTest {
       node.awaitOutput("S3 is at");
       URI s3 =
           URI.create(
-              json.readTree(cli.run("status", "--json").out()).at("/processes/0/s3").asText());
+              json.readTree(cli.run("status", "--json").out()).at("/processes/0/s3").asString());
       Cli.Result upload =
           cli.shell(
               """

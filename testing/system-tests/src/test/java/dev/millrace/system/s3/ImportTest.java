@@ -2,8 +2,6 @@ package dev.millrace.system.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.system.cluster.Server;
 import dev.millrace.system.process.Cli;
 import dev.millrace.testkit.Await;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// `import s3` from real servers. boto3 fills the source, and shows both sides.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)

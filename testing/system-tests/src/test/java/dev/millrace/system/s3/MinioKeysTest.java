@@ -2,8 +2,6 @@ package dev.millrace.system.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.system.cluster.Server;
 import dev.millrace.system.process.Cli;
 import java.nio.file.Path;
@@ -13,6 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The keys of a real MinIO, at a node of a cluster that was started with MinIO's variables.
 @Tag("release")
@@ -58,7 +58,7 @@ final class MinioKeysTest {
       JsonNode status = new ObjectMapper().readTree(cli.run("status", "--json").out());
       assertThat(
               script(
-                  "minio_keys.py", "compare", minio.url(), status.at("/processes/0/s3").asText()))
+                  "minio_keys.py", "compare", minio.url(), status.at("/processes/0/s3").asString()))
           .isEqualTo(STRICTER + "both: 740\n");
     }
   }
@@ -91,7 +91,7 @@ final class MinioKeysTest {
                   "compare",
                   seed,
                   minio.url(),
-                  status.at("/processes/0/s3").asText()))
+                  status.at("/processes/0/s3").asString()))
           .as("seed %s, after: %s", seed, buckets.out())
           .matches("\\d{4} decisions, \\d{3} allowed\n");
     }
