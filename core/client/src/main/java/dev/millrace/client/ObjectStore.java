@@ -6,6 +6,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.Checksum;
+import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectInfo;
@@ -18,6 +19,7 @@ import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.Page;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -25,6 +27,9 @@ import java.util.function.UnaryOperator;
 
 /// An S3-style interface to the same buckets and objects as [Files], with bucket settings, object
 /// details, preconditions and multipart uploads. Thread-safe.
+///
+/// It has everything that an S3 request may do with objects. On a node, one class implements both
+/// interfaces, and another audits both, so the methods that they share exist only once.
 ///
 /// A `customerKey` is a 32-byte SSE-C key, which is never stored. Content that was written with
 /// such a key can be read only with the same key. A call with a wrong or missing key fails with
@@ -38,6 +43,18 @@ public interface ObjectStore {
 
   /// Changes a bucket's settings. `change` is called again if a concurrent change intervenes.
   Bucket configure(BucketName name, UnaryOperator<BucketSettings> change);
+
+  /// See [Files#deleteBucket].
+  void deleteBucket(BucketName name);
+
+  /// See [Files#list].
+  ListPage list(ListRequest request);
+
+  /// See [Files#stat].
+  ObjectInfo stat(ObjectRef ref);
+
+  /// See [Files#lost].
+  List<ObjectRef> lost(List<ObjectRef> versions);
 
   /// A version to be stored.
   ///

@@ -119,7 +119,7 @@ final class S3HandlersTest {
   }
 
   private static void delete(S3Call call, ObjectRef ref) {
-    var _ = call.files().objects().delete(ref, ObjectCondition.NONE, false);
+    var _ = call.objects().delete(ref, ObjectCondition.NONE, false);
   }
 
   @Test

@@ -1,13 +1,17 @@
 package dev.millrace.content;
 
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Retry;
 import dev.millrace.base.Text;
 import dev.millrace.client.FileBody;
 import dev.millrace.client.Files;
 import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.MultipartUpload;
 import dev.millrace.client.ObjectStore;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.SparseFiles;
@@ -15,17 +19,22 @@ import dev.millrace.content.ContentWriter.Written;
 import dev.millrace.content.erased.ErasedList;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.Encryption;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.NotFoundErrors;
+import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectLock;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.OutputSourceMetadata;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
@@ -34,10 +43,13 @@ import dev.millrace.model.VersionInfo;
 import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.Amendment;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.LocatedVersion;
+import dev.millrace.model.catalog.ObjectChecks;
 import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.LostChunks;
@@ -52,12 +64,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/// Implements `Files` on top of a catalog, which holds the metadata, and a content store, which
-/// holds the bytes. A put first writes the bytes as chunks into volumes (groups of chunks), and
-/// then commits the version to the catalog. This class checks no permissions.
-public final class LocalFiles implements Files {
+/// Implements the file operations of all frontends on top of a catalog, which holds the metadata,
+/// and a content store, which holds the bytes. A put first writes the bytes as chunks into volumes
+/// (groups of chunks), and then commits the version to the catalog. This class checks no
+/// permissions.
+public final class LocalFiles implements Files, ObjectStore {
   /// How far in the future the timestamp of a caller-supplied version id may be. It is limited
   /// because all later ids must sort after that id.
   private static final Duration ID_TOLERANCE = Duration.ofDays(1);
@@ -65,7 +79,6 @@ public final class LocalFiles implements Files {
   private final Catalog catalog;
   private final ContentStore content;
   private final VolumeLeases leases;
-  private final IdSource ids;
   private final VersionCopies copies;
   private final VersionCommits commits;
   private final Consumer<ObjectInfo> onFullDownload;
@@ -82,20 +95,29 @@ public final class LocalFiles implements Files {
     this.catalog = catalog;
     this.content = content;
     this.leases = leases;
-    this.ids = ids;
     this.copies = new VersionCopies(catalog, content, leases, ids);
-    this.commits = new VersionCommits(catalog, content);
+    this.commits = new VersionCommits(catalog, content, ids);
   }
 
   @Override
   public Bucket createBucket(BucketName name, Optional<StoragePolicy> policy) {
+    return createBucket(name, policy, BucketSettings.VERSIONED);
+  }
+
+  @Override
+  public Bucket createBucket(BucketName name, BucketSettings settings) {
+    return createBucket(name, /* policy= */ Optional.empty(), settings);
+  }
+
+  private Bucket createBucket(
+      BucketName name, Optional<StoragePolicy> policy, BucketSettings settings) {
     refuseReserved(name);
     policy.ifPresent(leases::requireSupported);
     return catalog.execute(
-        new CatalogCommand.CreateBucket(name, policy.orElseGet(leases::defaultPolicy)));
+        new ObjectCommand.MakeBucket(name, policy.orElseGet(leases::defaultPolicy), settings));
   }
 
-  static void refuseReserved(BucketName name) {
+  private static void refuseReserved(BucketName name) {
     if (name.system()) {
       throw new MillraceException(
           ErrorCode.INVALID_BUCKET_NAME,
@@ -106,7 +128,7 @@ public final class LocalFiles implements Files {
 
   @Override
   public ObjectStore objects() {
-    return new LocalObjects(this, catalog, content, leases, ids, copies, commits);
+    return this;
   }
 
   @Override
@@ -208,7 +230,7 @@ public final class LocalFiles implements Files {
   }
 
   private VersionId versionOf(PutRequest request) {
-    VersionId generated = new VersionId(ids.timeOrdered());
+    VersionId generated = commits.newId();
     VersionId id = request.version().orElse(generated);
     if (IdSource.millis(id.value()) - IdSource.millis(generated.value())
         > ID_TOLERANCE.toMillis()) {
@@ -229,10 +251,10 @@ public final class LocalFiles implements Files {
 
   @Override
   public ObjectInfo stat(ObjectRef ref) {
-    return ObjectInfo.of(find(ref));
+    return ObjectInfo.of(requireStored(ref));
   }
 
-  StoredVersion find(ObjectRef ref) {
+  StoredVersion requireStored(ObjectRef ref) {
     return requireStored(ref, catalog.query(new CatalogQuery.GetVersion(ref)));
   }
 
@@ -394,11 +416,11 @@ public final class LocalFiles implements Files {
 
   @Override
   public DeleteMarker delete(BucketName bucket, ObjectKey key, Optional<VersionId> current) {
-    StoredVersion found = find(ObjectRef.current(bucket, key));
+    StoredVersion found = requireStored(ObjectRef.current(bucket, key));
     if (current.isPresent() && !current.get().equals(found.id())) {
       throw NotFoundErrors.changed(bucket, key);
     }
-    var marker = new CatalogCommand.AddDeleteMarker(bucket, key, new VersionId(ids.timeOrdered()));
+    var marker = new CatalogCommand.AddDeleteMarker(bucket, key, commits.newId());
     return ConditionalVersions.add(catalog, bucket, key, current, marker);
   }
 
@@ -416,20 +438,20 @@ public final class LocalFiles implements Files {
   @Override
   public ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
-    StoredVersion from = find(source);
+    StoredVersion from = requireStored(source);
     Optional<FileAttributes> attributes = file.or(() -> copies.refreshedTime(from, bucket, key));
     return ObjectInfo.of(copies.copy(from, bucket, key, attributes, Optional.empty()));
   }
 
   @Override
   public List<VersionId> moveFolder(BucketName bucket, String from, String to) {
-    var move = new ObjectCommand.MoveFolder(bucket, from, to, new VersionId(ids.timeOrdered()));
+    var move = new ObjectCommand.MoveFolder(bucket, from, to, commits.newId());
     return IntStream.range(0, catalog.execute(move)).mapToObj(move::copyId).toList();
   }
 
   @Override
   public ObjectInfo move(ObjectRef current, BucketName bucket, ObjectKey key) {
-    StoredVersion source = find(current);
+    StoredVersion source = requireStored(current);
     // Move in one catalog command if possible, and otherwise copy and then delete.
     return copies
         .move(source, bucket, key)
@@ -442,7 +464,11 @@ public final class LocalFiles implements Files {
   public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
     return ObjectInfo.of(
         copies.copy(
-            find(current), current.bucket(), current.key(), Optional.of(file), current.version()));
+            requireStored(current),
+            current.bucket(),
+            current.key(),
+            Optional.of(file),
+            current.version()));
   }
 
   /// Copies an earlier version onto its own key, provided that `current` is still the key's newest.
@@ -450,10 +476,171 @@ public final class LocalFiles implements Files {
   public ObjectInfo restore(ObjectRef earlier, VersionId current) {
     return ObjectInfo.of(
         copies.copy(
-            find(earlier),
+            requireStored(earlier),
             earlier.bucket(),
             earlier.key(),
             Optional.empty(),
             Optional.of(current)));
+  }
+
+  @Override
+  public Bucket bucket(BucketName name) {
+    return catalog.query(new CatalogQuery.GetBucket(name));
+  }
+
+  @Override
+  public Bucket configure(BucketName name, UnaryOperator<BucketSettings> change) {
+    refuseReserved(name);
+    return Retry.onConflict(() -> {
+      BucketSettings before = bucket(name).settings();
+      return catalog.execute(new ObjectCommand.Configure(name, before, change.apply(before)));
+    });
+  }
+
+  @Override
+  public ObjectInfo put(NewObject object, Body body, ObjectCondition condition) {
+    QuotaCheck.requireWithinQuota(catalog, object.bucket(), object.key(), body.lengthBytes());
+    VersionId id = commits.newId();
+    Stored description = commits.describe(object);
+    // The file may be kept inline in the catalog if it is tiny, and is accepted even if it gets
+    // fewer copies than the policy requires.
+    var writeSpec =
+        new VersionWriteSpec(
+            object.bucket(),
+            object.key(),
+            id,
+            /* dataKey= */ description.key(),
+            /* piece= */ 0,
+            /* allowInline= */ true,
+            /* md5= */ true,
+            /* requireFull= */ false);
+    return ObjectInfo.of(
+        commits.store(
+            writeSpec,
+            description,
+            body,
+            object.customerKey(),
+            stored -> {
+              // If the body was read from another version, record that version as the source.
+              CopySources.recordSources(catalog, id, stored, CopySources.of(catalog, body));
+              return new ObjectCommand.Put(
+                  object.bucket(),
+                  object.key(),
+                  id,
+                  stored,
+                  condition,
+                  /* source= */ Optional.empty(),
+                  /* restores= */ false);
+            }));
+  }
+
+  @Override
+  public ObjectInfo copy(ObjectRef source, NewObject object, ObjectCondition condition) {
+    StoredVersion from = requireStored(source);
+    ObjectDetails before = from.stored().details();
+    // Fails if the source is encrypted with a customer-provided key, since none is supplied here.
+    before.encryption().require(Optional.empty());
+    Check.that(object.customerKey().isEmpty(), "a copy by reference with a customer's key");
+    VersionId id = commits.newId();
+    // The copy shares the source's chunks if possible. It gets the requested metadata and details,
+    // but keeps the source's checksum and parts, and any mark that identifies a job's output.
+    Stored shared = copies.shareOrRewrite(from, object.bucket(), object.key(), id);
+    var stored =
+        shared
+            .with(copies.refreshedTime(from, object.bucket(), object.key()).orElse(shared.file()))
+            .withMetadata(OutputSourceMetadata.ofCopy(from.stored(), object.metadata()))
+            .with(object.details().withContent(before.checksum(), before.parts()));
+    return ObjectInfo.of(
+        catalog.execute(
+            new ObjectCommand.Put(
+                object.bucket(),
+                object.key(),
+                id,
+                stored,
+                condition,
+                Optional.of(ObjectRef.of(from)),
+                /* restores= */ false)));
+  }
+
+  @Override
+  public Found find(ObjectRef ref) {
+    LocatedVersion located = locate(ref);
+    VersionInfo info = LocalFiles.info(located.version());
+    return new Found() {
+      @Override
+      public VersionInfo info() {
+        return info;
+      }
+
+      @Override
+      public OpenObject open(ByteRange range, Optional<Bytes> customerKey) {
+        StoredVersion version = requireStored(ref, located.version());
+        return new StoredObject(
+            ObjectInfo.of(version),
+            range.resolve(version.sizeBytes()),
+            reader(version, customerKey),
+            /* begun= */ () -> countIfFullDownload(version, range),
+            /* broken= */ () -> {});
+      }
+
+      @Override
+      public InputStream stream(ByteRange range, Optional<Bytes> customerKey) {
+        StoredVersion version = requireStored(ref, located.version());
+        return copies.stream(reader(version, customerKey), range.resolve(version.sizeBytes()));
+      }
+
+      // Opens the content. A change of storage policy may rewrite the version's chunks during the
+      // read, so the reader follows such rewrites. A version with a customer key doesn't need
+      // that, because it is never rewritten.
+      private ContentReader reader(StoredVersion version, Optional<Bytes> customerKey) {
+        Stored stored = version.stored();
+        return customerKey
+            .map(key -> content.open(stored, located.volumes(), key))
+            .orElseGet(() -> followingRewrites(version, content.open(stored, located.volumes())));
+      }
+    };
+  }
+
+  @Override
+  public Deleted delete(ObjectRef ref, ObjectCondition condition, boolean bypassGovernance) {
+    VersionId marker = commits.newId();
+    return new Deleted(
+        catalog.execute(new ObjectCommand.Delete(ref, marker, condition, bypassGovernance)),
+        marker);
+  }
+
+  @Override
+  public ObjectInfo amend(ObjectRef ref, Amendment amendment) {
+    return ObjectInfo.of(catalog.execute(new ObjectCommand.Amend(ref, amendment)));
+  }
+
+  @Override
+  public MultipartUpload begin(NewObject object) {
+    Bucket bucket = bucket(object.bucket());
+    VersionId id = commits.newId();
+    // `head` describes the version that the upload will become. If the request specifies no
+    // encryption, the bucket's default applies.
+    Stored head = commits.describe(object);
+    if (head.details().encryption().equals(Encryption.NONE)) {
+      head = head.with(head.details().with(bucket.settings().encryption()));
+    }
+    if (!head.details().lock().equals(ObjectLock.NONE)) {
+      ObjectChecks.requireObjectLock(bucket);
+    }
+    var rows = new MultipartRows(catalog);
+    return new OpenMultipart(
+        commits, rows, bucket.name(), rows.begin(bucket.id(), object.key(), id, head));
+  }
+
+  @Override
+  public MultipartUpload upload(BucketName bucket, ObjectKey key, VersionId id) {
+    var rows = new MultipartRows(catalog);
+    return new OpenMultipart(commits, rows, bucket, rows.find(bucket(bucket).id(), key, id));
+  }
+
+  @Override
+  public Page<ListedUpload> uploads(
+      BucketName bucket, String prefix, Optional<ListRequest.Cursor> after, int limit) {
+    return new MultipartRows(catalog).list(bucket(bucket).id(), prefix, after, limit);
   }
 }

@@ -34,7 +34,7 @@ import java.util.function.Function;
 /// *head* (`upload.head()`) describes the future object, with its data key and metadata but no
 /// content.
 record OpenMultipart(
-    LocalObjects objects, MultipartRows rows, BucketName bucket, MultipartRows.Upload upload)
+    VersionCommits commits, MultipartRows rows, BucketName bucket, MultipartRows.Upload upload)
     implements MultipartUpload {
   /// The maximum number of the key's characters that are used in a part's recovery name, which
   /// leaves space for the suffix.
@@ -54,12 +54,12 @@ record OpenMultipart(
   public Part put(int number, ObjectStore.Body body, Optional<Bytes> customerKey) {
     Check.that(number >= 1 && number <= PARTS, "part %d", number);
     details().encryption().require(customerKey);
-    VersionId id = objects.newId();
+    VersionId id = commits.newId();
     Stored head = upload.head();
     // Describe the part, without content as yet. Its metadata records the source, if it is a copy.
     var empty =
         Stored.plain(0, "", head.content(), head.key(), Optional.empty())
-            .withMetadata(CopySources.partMetadata(objects.catalog(), bucket, body))
+            .withMetadata(CopySources.partMetadata(commits.catalog(), bucket, body))
             .with(ObjectDetails.NONE.with(details().encryption()));
     // A part is never stored inline in the catalog, because `complete` needs its chunks. The write
     // is accepted even with fewer copies than the policy requires.
@@ -77,7 +77,7 @@ record OpenMultipart(
     // INPUT_CHANGED if the upload has been completed or aborted in the meantime.
     try {
       return part(
-          objects.store(
+          commits.store(
               writeSpec,
               empty,
               body,
@@ -154,7 +154,7 @@ record OpenMultipart(
     // If parts were copied from other files, record that, so that erasing one of those files can
     // find this copy.
     CopySources.recordSources(
-        objects.catalog(),
+        commits.catalog(),
         id(),
         stored,
         found.stream().flatMap(part -> CopySources.ofPart(part).stream()).toList());

@@ -91,22 +91,14 @@ final class VersionCopies {
       Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
       shortfall = leases.shortfall(target.policy(), manifest.volumes());
       if (shortfall.isPresent() && !toleratesShortfall(target, shortfall.get())) {
-        VersionWriteSpec writeSpec =
-            new VersionWriteSpec(
-                bucket,
-                key,
-                id,
-                content.newDataKey(),
-                /* piece= */ 0,
-                /* allowInline= */ false,
-                /* md5= */ false,
-                /* requireFull= */ false);
+
         // This reader follows the source if its chunks are replaced during the copy.
         ContentReader reader =
             new RewriteAwareReader(catalog, content, source, content.open(stored));
         // Rewrite the source, with the attributes in `file` in place of its own if any were given.
         Stored rewritten =
-            writeAgain(source.with(stored.with(file.orElse(stored.file()))), reader, writeSpec);
+            writeAgain(
+                source.with(stored.with(file.orElse(stored.file()))), reader, bucket, key, id);
         var commit =
             new CatalogCommand.CommitVersion(bucket, key, id, rewritten, new Precondition.None());
         return ConditionalVersions.add(catalog, bucket, key, current, commit);
@@ -181,18 +173,7 @@ final class VersionCopies {
     Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
     Optional<Shortfall> shortfall = leases.shortfall(target.policy(), manifest.volumes());
     if (shortfall.isPresent() && !toleratesShortfall(target, shortfall.get())) {
-      return writeAgain(
-          from,
-          content.open(source),
-          new VersionWriteSpec(
-              bucket,
-              key,
-              id,
-              content.newDataKey(),
-              /* piece= */ 0,
-              /* allowInline= */ false,
-              /* md5= */ false,
-              /* requireFull= */ false));
+      return writeAgain(from, content.open(source), bucket, key, id);
     }
     shortfall.ifPresent(missing -> LeasedChunkAllocator.logDegraded(bucket, id, missing));
     Content shared =
@@ -217,9 +198,20 @@ final class VersionCopies {
         && shortfall.copies() >= bucket.policy().minimum(shortfall.target());
   }
 
-  /// Writes a version's bytes to new chunks, encrypted with the data key in `writeSpec`. If the
-  /// caller then fails to commit the result, the garbage collector frees those chunks as orphans.
-  private Stored writeAgain(StoredVersion from, ContentReader reader, VersionWriteSpec writeSpec) {
+  /// Writes a version's bytes to new chunks, encrypted with a new data key. If the caller then
+  /// fails to commit the result, the garbage collector frees those chunks as orphans.
+  private Stored writeAgain(
+      StoredVersion from, ContentReader reader, BucketName bucket, ObjectKey key, VersionId id) {
+    var writeSpec =
+        new VersionWriteSpec(
+            bucket,
+            key,
+            id,
+            content.newDataKey(),
+            /* piece= */ 0,
+            /* allowInline= */ false,
+            /* md5= */ false,
+            /* requireFull= */ false);
     Stored source = from.stored();
     LOG.info(
         "event=copy-writes-bytes bucket={} version={} bytes={}",

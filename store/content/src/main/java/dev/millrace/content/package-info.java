@@ -2,8 +2,8 @@
 /// and reads them back with verification. A *volume* is a group of chunks that are stored on the
 /// same nodes, its *members*. Each chunk is encrypted in *frames* of 128 KiB.
 ///
-/// Start with `ContentStore` and its implementation, `EncryptedContentStore`. `LocalFiles` and
-/// `LocalObjects` combine it with the catalog to implement the file and S3 operations.
+/// Start with `ContentStore` and its implementation, `EncryptedContentStore`. `LocalFiles` combines
+/// it with the catalog to implement the file and S3 operations.
 ///
 /// In a write, `EncryptedContentWriter` fills the chunks, `LeasedChunkAllocator` picks a volume for
 /// each, and `ChunkSender` encrypts it and stores it through `ReplicaWriter`. `VersionCommits` then

@@ -47,7 +47,7 @@ final class ActiveReadsTest {
 
   private StoredVersion put(String key, byte[] bytes) {
     PutRequest request = PutRequest.of(Site.BUCKET, new ObjectKey(key));
-    return files.find(files.put(request, new ByteArrayInputStream(bytes)).ref());
+    return files.requireStored(files.put(request, new ByteArrayInputStream(bytes)).ref());
   }
 
   private byte[] part(long first, long last) {

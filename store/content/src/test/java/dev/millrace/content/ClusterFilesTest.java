@@ -84,7 +84,8 @@ final class ClusterFilesTest {
   }
 
   private Manifest manifest(ObjectInfo version) {
-    return ((Content.Chunked) cluster.files.find(version.ref()).stored().content()).manifest();
+    return ((Content.Chunked) cluster.files.requireStored(version.ref()).stored().content())
+        .manifest();
   }
 
   private List<ChunkCluster.Store> holders(ObjectInfo version) {

@@ -118,7 +118,7 @@ final class ColdGetTest {
   ///
   /// @return where the bytes of the file are now
   private ByteRange spreadOver(int count) {
-    Stored file = files.find(CURRENT).stored();
+    Stored file = files.requireStored(CURRENT).stored();
     Manifest middle = ((Content.Chunked) file.content()).manifest();
     commit(
         new VersionId(cluster.ids.timeOrdered()),

@@ -62,7 +62,7 @@ final class CustomerKeyTest {
                     Optional.empty(),
                     Optional::empty),
                 ObjectCondition.NONE);
-    Stored stored = files.find(info.ref()).stored();
+    Stored stored = files.requireStored(info.ref()).stored();
     byte[] read = new byte[bytes.length];
 
     assertThatThrownBy(

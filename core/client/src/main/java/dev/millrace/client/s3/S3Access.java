@@ -2,7 +2,9 @@ package dev.millrace.client.s3;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.client.BucketRules;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.ObjectStore;
 import dev.millrace.client.access.Caller;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
@@ -146,16 +148,16 @@ public interface S3Access {
 
   /// Authorizes an action, based on the caller's permissions and the bucket's policy and ACLs.
   ///
-  /// @return a `Millrace` that acts as the caller for this action, and rejects all other calls
+  /// @return a permit that acts as the caller for this action, and rejects all other calls
   /// @throws dev.millrace.base.MillraceException ACCESS_DENIED, NO_SUCH_BUCKET
-  Millrace permit(Caller caller, Attempt attempt);
+  Permit permit(Caller caller, Attempt attempt);
 
   /// Authorizes an additional action in the same request, such as reading the source of a copy.
   ///
   /// @param earlier the instance that this guard returned for the request's earlier actions
-  /// @return a `Millrace` for this action and the earlier ones. The default implementation covers
-  ///   only this action
-  default Millrace permit(Caller caller, Attempt attempt, Millrace earlier) {
+  /// @return a permit for this action and the earlier ones. The default implementation covers only
+  ///   this action
+  default Permit permit(Caller caller, Attempt attempt, Permit earlier) {
     return permit(caller, attempt);
   }
 
@@ -197,4 +199,12 @@ public interface S3Access {
 
   /// Clears the cached bucket information. Call this after a bucket is deleted.
   void changed();
+
+  /// A view of the store that allows only the calls which a request's attempts cover. All others
+  /// fail with ACCESS_DENIED.
+  interface Permit {
+    ObjectStore objects();
+
+    BucketRules bucketRules();
+  }
 }

@@ -132,7 +132,7 @@ public final class Acls {
     Acl acl = requested(call, ofObject(call, version.details().acl()).owner());
     refuseBlocked(call.access().rules(), acl);
     checkChange(call, acl);
-    var _ = call.files().objects().amend(version.ref(), new Amendment.Acl(acl.text()));
+    var _ = call.objects().amend(version.ref(), new Amendment.Acl(acl.text()));
     call.respond(200);
   }
 
@@ -140,7 +140,7 @@ public final class Acls {
   /// the key may have received a version with a different ACL or tags since the first check.
   private static ObjectInfo version(S3Call call) {
     ObjectInfo version =
-        call.files()
+        call.objects()
             .stat(
                 new ObjectRef(
                     call.bucket(), call.key(), call.parameter("versionId").map(S3Call::versionId)));

@@ -4,10 +4,10 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
-import dev.millrace.client.Files;
-import dev.millrace.client.Millrace;
+import dev.millrace.client.ObjectStore;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.s3.S3Access;
+import dev.millrace.client.s3.S3Access.Permit;
 import dev.millrace.client.s3.S3Action;
 import dev.millrace.http.BodyWriter;
 import dev.millrace.http.ContentSandbox;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The *guard* is the permission check behind `S3Access`. Before the handler runs, the guard has
 /// allowed the operation's *main action* on the request's bucket and key. The handler reaches the
-/// store through [#millrace], which rejects every action that hasn't been allowed. A handler that
+/// store through [#objects], which rejects every action that hasn't been allowed. A handler that
 /// needs another action must therefore first call [#permit] or [#copySource]. A few operations,
 /// such as `DeleteObjects` and `PutObjectTagging`, get no check in advance, and their handlers ask
 /// the guard themselves.
@@ -72,7 +72,7 @@ public final class S3Call {
   private S3Request requestForConditions;
 
   /// A view of the store that allows the actions permitted so far. Null before the first one.
-  private @Nullable Millrace permittedStore;
+  private @Nullable Permit permittedStore;
 
   /// The main action, once the guard has allowed it.
   private Optional<S3Action> action = Optional.empty();
@@ -213,15 +213,15 @@ public final class S3Call {
 
   /// Returns a view of the store that allows exactly what the guard has permitted for this request
   /// so far. Later permits don't extend the returned view.
-  public Millrace millrace() {
+  public Permit permitted() {
     if (permittedStore == null) {
       throw S3Error.ACCESS_DENIED.exception();
     }
     return permittedStore;
   }
 
-  public Files files() {
-    return millrace().files();
+  public ObjectStore objects() {
+    return permitted().objects();
   }
 
   /// Asks the guard to permit an additional action.
@@ -258,7 +258,7 @@ public final class S3Call {
     return new ConditionKeys(exchange, requestForConditions, signer, action, version);
   }
 
-  /// Asks the guard for an action, and adds it to the actions that [#millrace] allows.
+  /// Asks the guard for an action, and adds it to the actions that [#objects] allows.
   ///
   /// @param found the ACL, tags and other details of the version, if it has already been read
   private void permit(

@@ -76,8 +76,7 @@ public final class Buckets {
     try {
       call.access()
           .assignOwner(
-              call.files()
-                  .objects()
+              call.objects()
                   .createBucket(
                       call.bucket(),
                       objectLockRequested
@@ -104,7 +103,7 @@ public final class Buckets {
           call.bucket(),
           /* key= */ "",
           /* version= */ Optional.empty());
-      call.millrace().bucketRules().setTags(call.bucket(), tags);
+      call.permitted().bucketRules().setTags(call.bucket(), tags);
     }
     call.responseHeader("Location", "/" + call.bucket());
     call.respond(200);
@@ -120,7 +119,7 @@ public final class Buckets {
   public static void head(S3Call call) {
     String prefix = call.parameter("prefix").orElse("");
     // The result isn't needed. The listing fails if the bucket doesn't exist.
-    var _ = call.files().list(ListRequest.all(call.bucket(), prefix).limitedTo(1));
+    var _ = call.objects().list(ListRequest.all(call.bucket(), prefix).limitedTo(1));
     call.responseHeader("x-amz-bucket-region", REGION);
     call.respond(200);
   }
@@ -128,13 +127,13 @@ public final class Buckets {
   /// Returns an empty location, which means `us-east-1`. Millrace has no regions.
   public static void location(S3Call call) {
     // Fail if the bucket doesn't exist.
-    var _ = call.files().objects().bucket(call.bucket());
+    var _ = call.objects().bucket(call.bucket());
     call.respond(new XmlWriter("LocationConstraint"));
   }
 
   public static void delete(S3Call call) {
     try {
-      call.files().deleteBucket(call.bucket());
+      call.objects().deleteBucket(call.bucket());
     } catch (MillraceException e) {
       // With this header, MinIO clients ask to delete a bucket together with its objects.
       if (e.code() == ErrorCode.BUCKET_NOT_EMPTY && call.request().flag("x-minio-force-delete")) {
@@ -149,7 +148,7 @@ public final class Buckets {
   public static void getVersioning(S3Call call) {
     var xml = new XmlWriter("VersioningConfiguration");
     call.respond(
-        switch (call.files().objects().bucket(call.bucket()).settings().versioning()) {
+        switch (call.objects().bucket(call.bucket()).settings().versioning()) {
           case ENABLED -> xml.add("Status", "Enabled");
           case SUSPENDED -> xml.add("Status", "Suspended");
           case OFF -> xml;
@@ -174,8 +173,7 @@ public final class Buckets {
           default -> throw S3Error.MALFORMED_XML.exception("Status must be Enabled or Suspended");
         };
     var _ =
-        call.files()
-            .objects()
+        call.objects()
             .configure(
                 call.bucket(),
                 settings -> {

@@ -22,8 +22,7 @@ record CopySourceVersion(ObjectStore.Found found, ObjectInfo info, Optional<Byte
   static CopySourceVersion of(S3Call call) {
     S3Call.CopySource source = call.copySource();
     ObjectStore.Found found =
-        call.files()
-            .objects()
+        call.objects()
             .find(
                 new ObjectRef(
                     source.bucket(), source.key(), source.version().map(Versions::parse)));

@@ -39,8 +39,7 @@ public final class Deletes {
     Conditions.permitDelete(call, call.key().value(), requestedVersionId, condition);
     // Whether the caller asks, and is allowed, to override an object lock in governance mode.
     boolean bypass = Locks.bypassesGovernance(call, call.key().value());
-    ObjectStore.Deleted deleted =
-        call.files().objects().delete(Versions.ref(call), condition, bypass);
+    ObjectStore.Deleted deleted = call.objects().delete(Versions.ref(call), condition, bypass);
     Optional<String> marker = deleteMarkerId(deleted, requestedVersionId);
     marker.ifPresent(_ -> call.responseHeader("x-amz-delete-marker", "true"));
     marker
@@ -122,7 +121,7 @@ public final class Deletes {
       call.permit(S3Action.DELETE_OBJECT, ref.bucket(), name, version);
       Conditions.permitDelete(call, name, version, condition);
       boolean bypass = Locks.bypassesGovernance(call, name);
-      ObjectStore objects = call.files().objects();
+      ObjectStore objects = call.objects();
       return () -> {
         try {
           return new Outcome(

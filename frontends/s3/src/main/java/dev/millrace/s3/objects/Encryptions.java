@@ -121,7 +121,7 @@ public final class Encryptions {
   }
 
   public static void get(S3Call call) {
-    Encryption encryption = call.files().objects().bucket(call.bucket()).settings().encryption();
+    Encryption encryption = call.objects().bucket(call.bucket()).settings().encryption();
     if (encryption.equals(Encryption.NONE)) {
       throw S3Error.NO_SUCH_ENCRYPTION.exception();
     }
@@ -153,6 +153,6 @@ public final class Encryptions {
   }
 
   private static void set(S3Call call, Encryption encryption) {
-    var _ = call.files().objects().configure(call.bucket(), settings -> settings.with(encryption));
+    var _ = call.objects().configure(call.bucket(), settings -> settings.with(encryption));
   }
 }

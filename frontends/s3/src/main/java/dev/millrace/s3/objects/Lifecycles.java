@@ -26,7 +26,7 @@ public final class Lifecycles {
   /// Adds the `x-amz-expiration` header, which says when a current version will expire.
   static void addExpirationHeader(S3Call call, ObjectInfo version) {
     addExpirationHeader(
-        call, version, call.millrace().bucketRules().recentLifecycle(version.bucket()));
+        call, version, call.permitted().bucketRules().recentLifecycle(version.bucket()));
   }
 
   /// Adds the header for the rule that expires the version first, if any of the rules expires it.
@@ -56,7 +56,7 @@ public final class Lifecycles {
   /// Handles `GetBucketLifecycleConfiguration`. An element whose value is an empty `Optional` is
   /// omitted from the XML.
   public static void get(S3Call call) {
-    List<LifecycleRule> rules = call.millrace().bucketRules().lifecycle(call.bucket());
+    List<LifecycleRule> rules = call.permitted().bucketRules().lifecycle(call.bucket());
     if (rules.isEmpty()) {
       throw S3Error.NO_SUCH_LIFECYCLE.exception();
     }
@@ -137,12 +137,12 @@ public final class Lifecycles {
       throw S3Error.INVALID_ARGUMENT.exception(
           "Each rule needs an ID of its own, of at most " + MAX_ID_CHARS + " characters");
     }
-    call.millrace().bucketRules().setLifecycle(call.bucket(), rules);
+    call.permitted().bucketRules().setLifecycle(call.bucket(), rules);
     call.respond(200);
   }
 
   public static void delete(S3Call call) {
-    call.millrace().bucketRules().setLifecycle(call.bucket(), List.of());
+    call.permitted().bucketRules().setLifecycle(call.bucket(), List.of());
     call.respond(204);
   }
 }

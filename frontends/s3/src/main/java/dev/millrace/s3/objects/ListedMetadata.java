@@ -33,7 +33,7 @@ final class ListedMetadata {
       return;
     }
     var ref = new ObjectRef(call.bucket(), entry.key(), version.map(Versions::parse));
-    Versions.ifStored(call.files().objects(), ref)
+    Versions.ifStored(call.objects(), ref)
         .filter(info -> info.id().equals(entry.version()))
         .ifPresent(info -> {
           addHeaders(info, xml);

@@ -68,7 +68,7 @@ public final class Listings {
   private ListPage page(boolean versions, Optional<String> key, Optional<VersionId> version) {
     // S3 allows a page size of 0, but the store doesn't. In that case, fetch one entry and drop it.
     ListPage page =
-        call.files()
+        call.objects()
             .list(
                 new ListRequest(
                     call.bucket(),
@@ -168,7 +168,7 @@ public final class Listings {
             .filter(entry -> entry.sizeBytes() > 0)
             .map(entry -> entry.in(call.bucket()))
             .toList();
-    Set<ObjectRef> lostVersions = Set.copyOf(call.files().lost(stored));
+    Set<ObjectRef> lostVersions = Set.copyOf(call.objects().lost(stored));
     for (Listed entry : page.entries()) {
       xml.open(!versions ? "Contents" : entry.deleteMarker() ? "DeleteMarker" : "Version")
           .add("Key", encodeKey(entry.key().value()))
@@ -224,8 +224,7 @@ public final class Listings {
     boolean more = true;
     while (more && count < pageSize) {
       Page<ObjectStore.ListedUpload> page =
-          call.files()
-              .objects()
+          call.objects()
               .uploads(call.bucket(), prefix, last.map(this::pastFolder), pageSize - count);
       more = !page.last();
       for (ObjectStore.ListedUpload upload : page.entries()) {

@@ -74,7 +74,7 @@ public final class Locks {
   }
 
   private static void requireEnabled(S3Call call) {
-    if (!call.files().objects().bucket(call.bucket()).settings().objectLock()) {
+    if (!call.objects().bucket(call.bucket()).settings().objectLock()) {
       throw S3Error.INVALID_REQUEST.exception("Bucket is missing Object Lock Configuration");
     }
   }
@@ -112,7 +112,7 @@ public final class Locks {
   }
 
   public static void getConfiguration(S3Call call) {
-    BucketSettings settings = call.files().objects().bucket(call.bucket()).settings();
+    BucketSettings settings = call.objects().bucket(call.bucket()).settings();
     if (!settings.objectLock()) {
       throw S3Error.NO_SUCH_LOCK_CONFIGURATION.exception();
     }
@@ -136,8 +136,7 @@ public final class Locks {
         xml.optional("Rule")
             .map(rule -> LockXml.defaultRetention(rule.required("DefaultRetention")));
     var _ =
-        call.files()
-            .objects()
+        call.objects()
             .configure(
                 call.bucket(),
                 settings -> {
@@ -199,7 +198,7 @@ public final class Locks {
 
   /// Changes the lock of the existing version that the request refers to, and responds.
   private static void amend(S3Call call, Amendment amendment) {
-    Versions.addVersionHeader(call, call.files().objects().amend(Versions.ref(call), amendment));
+    Versions.addVersionHeader(call, call.objects().amend(Versions.ref(call), amendment));
     call.respond(200);
   }
 }

@@ -51,8 +51,7 @@ public final class Multiparts {
     Optional<Checksum> kind = Checksums.requestedForUpload(call);
     Conditions.checkAtStart(call);
     MultipartUpload upload =
-        call.files()
-            .objects()
+        call.objects()
             .begin(
                 new ObjectStore.NewObject(
                     requested.bucket(),
@@ -89,7 +88,7 @@ public final class Multiparts {
   private static <T> T withUpload(
       S3Call call, Function<MultipartUpload, T> work, Supplier<Optional<T>> resultIfEnded) {
     try {
-      return work.apply(call.files().objects().upload(call.bucket(), call.key(), id(call)));
+      return work.apply(call.objects().upload(call.bucket(), call.key(), id(call)));
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.NO_SUCH_RECORD) {
         throw e;
@@ -229,8 +228,7 @@ public final class Multiparts {
       S3Call call, NavigableMap<Integer, XmlElement> listed) {
     try {
       VersionInfo found =
-          call.files()
-              .objects()
+          call.objects()
               .find(new ObjectRef(call.bucket(), call.key(), Optional.of(id(call))))
               .info();
       if (found instanceof ObjectInfo info && info.etag().equals(etag(listed))) {

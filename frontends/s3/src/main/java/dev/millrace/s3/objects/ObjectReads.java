@@ -52,7 +52,7 @@ public final class ObjectReads {
     // catalog is current, so the read needn't wait for another confirmation.
     List<LifecycleRule> lifecycle =
         call.parameter("versionId").isEmpty()
-            ? call.millrace().bucketRules().recentLifecycle(info.bucket())
+            ? call.permitted().bucketRules().recentLifecycle(info.bucket())
             : List.of();
     // Refuse a version whose data is lost before sending anything, because a download that fails
     // midway may already have overwritten the client's good copy. Two kinds of GET skip this check:
@@ -106,7 +106,7 @@ public final class ObjectReads {
   /// Fails if the version is lost, meaning that no complete copy of it can be read. Clients would
   /// otherwise treat its metadata as proof that its content is stored.
   private static void refuseLost(S3Call call, ObjectInfo info) {
-    if (info.sizeBytes() > 0 && call.files().isLost(info.ref())) {
+    if (info.sizeBytes() > 0 && !call.objects().lost(List.of(info.ref())).isEmpty()) {
       throw new MillraceException(
           ErrorCode.CORRUPT_DATA,
           info.ref() + ": no complete copy of it can be read: see 'millrace health'");

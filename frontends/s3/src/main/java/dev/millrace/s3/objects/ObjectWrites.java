@@ -27,7 +27,7 @@ public final class ObjectWrites {
     ObjectStore.NewObject object = NewObjects.of(call);
     ObjectStore.Body body = NewObjects.body(call);
     ObjectCondition condition = Conditions.ofWrite(call);
-    ObjectInfo stored = call.files().objects().put(object, body, condition);
+    ObjectInfo stored = call.objects().put(object, body, condition);
     NewObjects.addResponseHeaders(call, stored);
     stored
         .details()
@@ -47,7 +47,7 @@ public final class ObjectWrites {
     Optional<ChecksumAlgorithm> targetAlgorithm =
         call.header(Checksums.ALGORITHM).map(ChecksumAlgorithm::named).or(() -> sourceAlgorithm);
     ObjectCondition condition = Conditions.ofWrite(call);
-    ObjectStore objects = call.files().objects();
+    ObjectStore objects = call.objects();
     // `source.key()` is the source's customer-provided key (SSE-C), not its object key.
     ObjectInfo stored =
         source.key().isEmpty()

@@ -95,11 +95,11 @@ public final class Tags {
 
   private static void set(S3Call call, Map<String, String> tags) {
     Versions.addVersionHeader(
-        call, call.files().objects().amend(Versions.ref(call), new Amendment.Tags(tags)));
+        call, call.objects().amend(Versions.ref(call), new Amendment.Tags(tags)));
   }
 
   public static void getOfBucket(S3Call call) {
-    List<BucketRules.Tag> tags = call.millrace().bucketRules().tags(call.bucket());
+    List<BucketRules.Tag> tags = call.permitted().bucketRules().tags(call.bucket());
     if (tags.isEmpty()) {
       throw S3Error.NO_SUCH_TAG_SET.exception();
     }
@@ -109,12 +109,12 @@ public final class Tags {
   public static void putOfBucket(S3Call call) {
     List<BucketRules.Tag> tags = body(call);
     var _ = TagXml.check(tags, MAX_BUCKET_TAGS);
-    call.millrace().bucketRules().setTags(call.bucket(), tags);
+    call.permitted().bucketRules().setTags(call.bucket(), tags);
     call.respond(204);
   }
 
   public static void deleteOfBucket(S3Call call) {
-    call.millrace().bucketRules().setTags(call.bucket(), List.of());
+    call.permitted().bucketRules().setTags(call.bucket(), List.of());
     call.respond(204);
   }
 }

@@ -66,7 +66,7 @@ public final class Versions {
     ObjectRef ref = ref(call);
     ObjectStore.Found found;
     try {
-      found = call.files().objects().find(ref);
+      found = call.objects().find(ref);
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.NO_SUCH_KEY) {
         call.responseHeader("x-amz-delete-marker", "false");

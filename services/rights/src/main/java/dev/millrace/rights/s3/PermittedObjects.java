@@ -3,6 +3,7 @@ package dev.millrace.rights.s3;
 import static dev.millrace.client.s3.S3Action.ABORT_MULTIPART_UPLOAD;
 import static dev.millrace.client.s3.S3Action.BYPASS_GOVERNANCE_RETENTION;
 import static dev.millrace.client.s3.S3Action.CREATE_BUCKET;
+import static dev.millrace.client.s3.S3Action.DELETE_BUCKET;
 import static dev.millrace.client.s3.S3Action.DELETE_OBJECT;
 import static dev.millrace.client.s3.S3Action.DELETE_OBJECT_TAGGING;
 import static dev.millrace.client.s3.S3Action.GET_BUCKET_LOCATION;
@@ -10,10 +11,13 @@ import static dev.millrace.client.s3.S3Action.GET_BUCKET_OBJECT_LOCK_CONFIGURATI
 import static dev.millrace.client.s3.S3Action.GET_BUCKET_VERSIONING;
 import static dev.millrace.client.s3.S3Action.GET_ENCRYPTION_CONFIGURATION;
 import static dev.millrace.client.s3.S3Action.GET_OBJECT;
+import static dev.millrace.client.s3.S3Action.GET_OBJECT_ACL;
 import static dev.millrace.client.s3.S3Action.GET_OBJECT_LEGAL_HOLD;
 import static dev.millrace.client.s3.S3Action.GET_OBJECT_RETENTION;
 import static dev.millrace.client.s3.S3Action.GET_OBJECT_TAGGING;
+import static dev.millrace.client.s3.S3Action.LIST_BUCKET;
 import static dev.millrace.client.s3.S3Action.LIST_BUCKET_MULTIPART_UPLOADS;
+import static dev.millrace.client.s3.S3Action.LIST_BUCKET_VERSIONS;
 import static dev.millrace.client.s3.S3Action.LIST_MULTIPART_UPLOAD_PARTS;
 import static dev.millrace.client.s3.S3Action.PUT_BUCKET_OBJECT_LOCK_CONFIGURATION;
 import static dev.millrace.client.s3.S3Action.PUT_BUCKET_VERSIONING;
@@ -37,6 +41,7 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ByteRange;
+import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectInfo;
@@ -122,6 +127,33 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
       permit.requireOnBucket(name, PUT_BUCKET_OBJECT_LOCK_CONFIGURATION);
     }
     return after;
+  }
+
+  @Override
+  public void deleteBucket(BucketName name) {
+    permit.requireOnBucket(name, DELETE_BUCKET).files().deleteBucket(name);
+  }
+
+  @Override
+  public ObjectInfo stat(ObjectRef ref) {
+    ObjectInfo info =
+        permit.requireOnVersion(ref, GET_OBJECT_ACL, PUT_OBJECT_ACL).files().stat(ref);
+    permit.recordLookup(ref, info.ref());
+    return info;
+  }
+
+  /// Requires that exactly this prefix was authorized, because a policy can allow one prefix and
+  /// deny a longer one.
+  @Override
+  public ListPage list(ListRequest request) {
+    S3Action action = request.allVersions() ? LIST_BUCKET_VERSIONS : LIST_BUCKET;
+    return permit.requireOnKey(request.bucket(), request.prefix(), action).files().list(request);
+  }
+
+  @Override
+  public List<ObjectRef> lost(List<ObjectRef> versions) {
+    List<Millrace> backends = versions.stream().map(permit::requireListedOrReadable).toList();
+    return backends.isEmpty() ? List.of() : backends.getFirst().files().lost(versions);
   }
 
   @Override

@@ -218,12 +218,12 @@ public final class S3Guard implements S3Access {
   }
 
   @Override
-  public Millrace permit(Caller caller, Attempt attempt) {
+  public Permit permit(Caller caller, Attempt attempt) {
     return permitAfter(caller, attempt, /* earlier= */ null);
   }
 
   @Override
-  public Millrace permit(Caller caller, Attempt attempt, Millrace earlier) {
+  public Permit permit(Caller caller, Attempt attempt, Permit earlier) {
     return permitAfter(caller, attempt, (S3Permit) earlier);
   }
 

@@ -10,13 +10,12 @@ import static dev.millrace.client.s3.S3Action.PUT_OBJECT;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.client.Admin;
 import dev.millrace.client.BucketRules;
-import dev.millrace.client.Files;
-import dev.millrace.client.Jobs;
 import dev.millrace.client.LifecycleRule;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.ObjectStore;
 import dev.millrace.client.s3.Acl;
+import dev.millrace.client.s3.S3Access;
 import dev.millrace.client.s3.S3Access.Attempt;
 import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.BucketName;
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A request may need several attempts: a copy, for example, reads one object and writes another.
 /// Each further attempt yields a new permit that includes the earlier one.
-final class S3Permit implements Millrace {
+final class S3Permit implements S3Access.Permit {
   private static final Logger LOG = LoggerFactory.getLogger(S3Permit.class);
 
   /// Records that looking up `asked`, such as a key's current version, found the version `exact`.
@@ -163,7 +162,7 @@ final class S3Permit implements Millrace {
 
   /// Logs a call that exceeds the permit, which is a bug in the handler, and returns the error to
   /// throw.
-  MillraceException refusal(String call) {
+  private MillraceException refusal(String call) {
     LOG.warn(
         "event=s3-permit-exceeded permitted={} bucket={} call=\"{}\"",
         attempt.action().policyName(),
@@ -173,8 +172,8 @@ final class S3Permit implements Millrace {
   }
 
   @Override
-  public Files files() {
-    return new PermittedFiles(this);
+  public ObjectStore objects() {
+    return new PermittedObjects(this);
   }
 
   @Override
@@ -211,20 +210,5 @@ final class S3Permit implements Millrace {
         requireOnBucket(bucket, PUT_BUCKET_TAGGING).bucketRules().setTags(bucket, tags);
       }
     };
-  }
-
-  @Override
-  public Jobs jobs() {
-    throw refusal("jobs");
-  }
-
-  @Override
-  public Admin admin() {
-    throw refusal("admin");
-  }
-
-  @Override
-  public void close() {
-    // There is nothing to close here: the node owns the backend and closes it.
   }
 }

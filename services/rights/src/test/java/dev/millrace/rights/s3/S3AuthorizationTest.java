@@ -117,13 +117,13 @@ final class S3AuthorizationTest extends AbstractS3GuardTest {
     Stream.of("lab/in/a", "lab/out/a").forEach(store::put);
     Caller anna = store.key("anna");
     Attempt listing = attempt(LIST_BUCKET, "lab/");
-    assertThat(s3.permit(anna, listing).files().list(ListRequest.all(LAB, "")).entries())
+    assertThat(s3.permit(anna, listing).objects().list(ListRequest.all(LAB, "")).entries())
         .map(it -> it.key().value())
         .containsExactly("in/a");
     assertThat(s3.listedKeys(anna, listing)).accepts("in/a").rejects("out/a");
     assertFails(ACCESS_DENIED, () -> s3.listedKeys(STRANGER, listing));
     store.bucketPolicy("Allow anna ListBucket lab");
-    assertThat(s3.permit(anna, listing).files().list(ListRequest.all(LAB, "")).entries())
+    assertThat(s3.permit(anna, listing).objects().list(ListRequest.all(LAB, "")).entries())
         .hasSize(2);
     assertThat(s3.listedKeys(anna, listing)).accepts("in/a", "out/a");
   }

@@ -139,7 +139,6 @@ final class S3BucketsTest extends AbstractS3GuardTest {
       s3.own(
           creator,
           s3.permit(creator, attempt(CREATE_BUCKET, name.value()))
-              .files()
               .objects()
               .createBucket(name, BucketSettings.VERSIONED),
           acl);
@@ -248,7 +247,6 @@ final class S3BucketsTest extends AbstractS3GuardTest {
     assertThat(
             isAllowed(() ->
                 s3.permit(anna, attempt(PUT_BUCKET_VERSIONING, "lab"))
-                    .files()
                     .objects()
                     .configure(LAB, it -> it.with(BucketSettings.Versioning.SUSPENDED))))
         .isEqualTo(capability != Capability.OWNING && capability != Capability.DESTROY);

@@ -39,14 +39,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.client.Files;
-import dev.millrace.client.Millrace;
 import dev.millrace.client.MultipartUpload;
 import dev.millrace.client.ObjectStore;
 import dev.millrace.client.ObjectStore.NewObject;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.s3.Acl;
 import dev.millrace.client.s3.S3Access;
+import dev.millrace.client.s3.S3Access.Permit;
 import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
@@ -86,8 +85,8 @@ final class S3PermitTest {
   private final ObjectInfo newer = store.put(LAB, "a", "newer");
 
   /// A call on the key or prefix `a`, and the only actions that cover it.
-  private record Row(String name, Consumer<Millrace> call, List<S3Action> actions) {
-    Row(String name, Consumer<Millrace> call, S3Action... actions) {
+  private record Row(String name, Consumer<Permit> call, List<S3Action> actions) {
+    Row(String name, Consumer<Permit> call, S3Action... actions) {
       this(name, call, List.of(actions));
     }
   }
@@ -102,7 +101,7 @@ final class S3PermitTest {
     return List.of(
         new Row(
             "find",
-            it -> objects(it).find(A),
+            it -> it.objects().find(A),
             GET_OBJECT,
             GET_OBJECT_TAGGING,
             GET_OBJECT_RETENTION,
@@ -111,45 +110,45 @@ final class S3PermitTest {
         new Row(
             "stream",
             it ->
-                assertThat(objects(it).find(A).stream(ByteRange.whole(), Optional.empty()))
+                assertThat(it.objects().find(A).stream(ByteRange.whole(), Optional.empty()))
                     .isNotEmpty(),
             GET_OBJECT),
         new Row("complete", it -> complete(it, ALWAYS), PUT_OBJECT),
-        new Row("stat", it -> it.files().stat(A), GET_OBJECT_ACL, PUT_OBJECT_ACL),
+        new Row("stat", it -> it.objects().stat(A), GET_OBJECT_ACL, PUT_OBJECT_ACL),
         new Row("put", it -> put(it, ObjectDetails.NONE, ALWAYS), PUT_OBJECT),
-        new Row("tag", it -> objects(it).amend(A, tags), PUT_OBJECT_TAGGING),
+        new Row("tag", it -> it.objects().amend(A, tags), PUT_OBJECT_TAGGING),
         new Row(
             "untag",
-            it -> objects(it).amend(A, new Amendment.Tags(Map.of())),
+            it -> it.objects().amend(A, new Amendment.Tags(Map.of())),
             PUT_OBJECT_TAGGING,
             DELETE_OBJECT_TAGGING),
-        new Row("acl", it -> objects(it).amend(A, new Amendment.Acl("")), PUT_OBJECT_ACL),
+        new Row("acl", it -> it.objects().amend(A, new Amendment.Acl("")), PUT_OBJECT_ACL),
         new Row(
             "hold",
-            it -> objects(it).amend(A, new Amendment.LegalHold(true)),
+            it -> it.objects().amend(A, new Amendment.LegalHold(true)),
             PUT_OBJECT_LEGAL_HOLD),
         new Row("retain", it -> retain(it, false), PUT_OBJECT_RETENTION),
-        new Row("begin", it -> objects(it).begin(named("a", ObjectDetails.NONE)), PUT_OBJECT),
+        new Row("begin", it -> it.objects().begin(named("a", ObjectDetails.NONE)), PUT_OBJECT),
         new Row("part", it -> upload(it).put(1, body(), Optional.empty()), PUT_OBJECT),
         new Row("parts", it -> upload(it).parts(0, 1), LIST_MULTIPART_UPLOAD_PARTS),
         new Row("abort", it -> upload(it).abort(), ABORT_MULTIPART_UPLOAD),
-        new Row("list", it -> it.files().list(listing(false)), LIST_BUCKET),
-        new Row("versions", it -> it.files().list(listing(true)), LIST_BUCKET_VERSIONS),
+        new Row("list", it -> it.objects().list(listing(false)), LIST_BUCKET),
+        new Row("versions", it -> it.objects().list(listing(true)), LIST_BUCKET_VERSIONS),
         new Row(
             "uploads",
-            it -> objects(it).uploads(LAB, "a", Optional.empty(), 1),
+            it -> it.objects().uploads(LAB, "a", Optional.empty(), 1),
             LIST_BUCKET_MULTIPART_UPLOADS),
-        new Row("delete", it -> objects(it).delete(A, ALWAYS, false), DELETE_OBJECT));
+        new Row("delete", it -> it.objects().delete(A, ALWAYS, false), DELETE_OBJECT));
   }
 
   private List<Row> bucketCalls() {
     return List.of(
         new Row(
-            "make", it -> objects(it).createBucket(LAB, BucketSettings.VERSIONED), CREATE_BUCKET),
-        new Row("remove", it -> it.files().deleteBucket(LAB), DELETE_BUCKET),
+            "make", it -> it.objects().createBucket(LAB, BucketSettings.VERSIONED), CREATE_BUCKET),
+        new Row("remove", it -> it.objects().deleteBucket(LAB), DELETE_BUCKET),
         new Row(
             "encrypt",
-            it -> objects(it).configure(LAB, old -> old.with(other(old.encryption()))),
+            it -> it.objects().configure(LAB, old -> old.with(other(old.encryption()))),
             PUT_ENCRYPTION_CONFIGURATION),
         new Row("rules", it -> it.bucketRules().lifecycle(LAB), GET_LIFECYCLE_CONFIGURATION),
         new Row(
@@ -160,7 +159,7 @@ final class S3PermitTest {
         new Row("set tags", it -> it.bucketRules().setTags(LAB, List.of()), PUT_BUCKET_TAGGING),
         new Row(
             "settings",
-            it -> assertThat(objects(it).bucket(LAB).name()).isEqualTo(LAB),
+            it -> assertThat(it.objects().bucket(LAB).name()).isEqualTo(LAB),
             GET_BUCKET_LOCATION,
             GET_BUCKET_VERSIONING,
             GET_ENCRYPTION_CONFIGURATION,
@@ -172,7 +171,7 @@ final class S3PermitTest {
         new Row(
             "lock",
             it ->
-                objects(it)
+                it.objects()
                     .configure(
                         LAB,
                         old ->
@@ -186,15 +185,7 @@ final class S3PermitTest {
                                         false)))),
             PUT_BUCKET_OBJECT_LOCK_CONFIGURATION),
         new Row(
-            "recent rules", it -> it.bucketRules().recentLifecycle(LAB), GET_OBJECT, PUT_OBJECT),
-        new Row("jobs", Millrace::jobs),
-        new Row("admin", Millrace::admin),
-        new Row("buckets", it -> it.files().buckets()),
-        new Row("destroy", it -> it.files().destroy(older.ref())),
-        new Row("file copy", it -> it.files().copy(A, LAB, KEY)),
-        new Row(
-            "file put",
-            it -> it.files().put(Files.PutRequest.of(LAB, KEY), InputStream.nullInputStream())));
+            "recent rules", it -> it.bucketRules().recentLifecycle(LAB), GET_OBJECT, PUT_OBJECT));
   }
 
   @Test
@@ -217,13 +208,13 @@ final class S3PermitTest {
     store.catalog.withBucket(OTHER.value(), new StoragePolicy.Replicated(1));
     for (Row row : Stream.concat(objectCalls().stream(), bucketCalls().stream()).toList()) {
       for (S3Action action : row.actions) {
-        Millrace elsewhere = guard.permit(Caller.HOME, attempt(action, OTHER, "a"));
+        Permit elsewhere = guard.permit(Caller.HOME, attempt(action, OTHER, "a"));
         assertThat(passes(elsewhere, row.call)).as(row.name).isFalse();
       }
     }
     for (Row row : objectCalls()) {
       for (String key : List.of("", "ab")) {
-        Millrace elsewhere = guard.permit(Caller.HOME, attempt(row.actions.get(0), LAB, key));
+        Permit elsewhere = guard.permit(Caller.HOME, attempt(row.actions.get(0), LAB, key));
         assertThat(passes(elsewhere, row.call)).as(row.name + " with '" + key + "'").isFalse();
       }
     }
@@ -231,28 +222,28 @@ final class S3PermitTest {
 
   @Test
   void aPermitForOneVersionCoversNoOther() {
-    Millrace reading = permit(GET_OBJECT_VERSION, older.id());
+    Permit reading = permit(GET_OBJECT_VERSION, older.id());
     assertThat(passes(reading, it -> read(it, older.ref()))).isTrue();
     assertThat(passes(reading, it -> read(it, newer.ref()))).isFalse();
     assertThat(passes(reading, it -> read(it, A))).isFalse();
     assertThat(passes(permit(GET_OBJECT), it -> read(it, older.ref()))).isFalse();
 
-    Millrace deleting = permit(GET_OBJECT, DELETE_OBJECT);
+    Permit deleting = permit(GET_OBJECT, DELETE_OBJECT);
     read(deleting, A);
-    assertThat(passes(deleting, it -> objects(it).delete(newer.ref(), ALWAYS, false))).isFalse();
+    assertThat(passes(deleting, it -> it.objects().delete(newer.ref(), ALWAYS, false))).isFalse();
   }
 
   @Test
   void aCopyNeedsItsTargetAndTheVersionThatItWasAllowedToRead() {
-    Millrace target = guard.permit(Caller.HOME, attempt(PUT_OBJECT, LAB, "b"));
+    Permit target = guard.permit(Caller.HOME, attempt(PUT_OBJECT, LAB, "b"));
     NewObject b = named("b", ObjectDetails.NONE);
-    assertThat(passes(target, it -> objects(it).copy(A, b, ALWAYS))).isFalse();
-    assertThat(passes(permit(GET_OBJECT), it -> objects(it).copy(A, b, ALWAYS))).isFalse();
+    assertThat(passes(target, it -> it.objects().copy(A, b, ALWAYS))).isFalse();
+    assertThat(passes(permit(GET_OBJECT), it -> it.objects().copy(A, b, ALWAYS))).isFalse();
 
-    Millrace both = guard.permit(Caller.HOME, attempt(GET_OBJECT, LAB, "a"), target);
-    ObjectRef found = objects(both).find(A).info().ref();
-    assertThat(passes(both, it -> objects(it).copy(older.ref(), b, ALWAYS))).isFalse();
-    assertThat(objects(both).copy(found, b, ALWAYS).etag()).isEqualTo(newer.etag());
+    Permit both = guard.permit(Caller.HOME, attempt(GET_OBJECT, LAB, "a"), target);
+    ObjectRef found = both.objects().find(A).info().ref();
+    assertThat(passes(both, it -> it.objects().copy(older.ref(), b, ALWAYS))).isFalse();
+    assertThat(both.objects().copy(found, b, ALWAYS).etag()).isEqualTo(newer.etag());
   }
 
   @Test
@@ -283,7 +274,7 @@ final class S3PermitTest {
             new Row("put if", it -> put(it, none, etag), PUT_OBJECT, GET_OBJECT),
             new Row("complete if", it -> complete(it, etag), PUT_OBJECT, GET_OBJECT),
             new Row(
-                "delete if", it -> objects(it).delete(A, etag, false), DELETE_OBJECT, GET_OBJECT),
+                "delete if", it -> it.objects().delete(A, etag, false), DELETE_OBJECT, GET_OBJECT),
             new Row(
                 "shorten",
                 it -> retain(it, true),
@@ -291,7 +282,7 @@ final class S3PermitTest {
                 BYPASS_GOVERNANCE_RETENTION),
             new Row(
                 "bypass",
-                it -> objects(it).delete(A, ALWAYS, true),
+                it -> it.objects().delete(A, ALWAYS, true),
                 DELETE_OBJECT,
                 BYPASS_GOVERNANCE_RETENTION))) {
       assertThat(passes(permit(row.actions.get(0)), row.call)).as(row.name).isFalse();
@@ -303,7 +294,7 @@ final class S3PermitTest {
   }
 
   /// A call has passed also when the store then fails it for another reason.
-  private static boolean passes(Millrace permit, Consumer<Millrace> call) {
+  private static boolean passes(Permit permit, Consumer<Permit> call) {
     try {
       call.accept(permit);
       return true;
@@ -316,38 +307,34 @@ final class S3PermitTest {
     return new S3Access.Attempt(action, bucket, key, Optional.empty(), _ -> List.of());
   }
 
-  private Millrace permit(S3Action... actions) {
-    Millrace all = guard.permit(Caller.HOME, attempt(actions[0], LAB, "a"));
+  private Permit permit(S3Action... actions) {
+    Permit all = guard.permit(Caller.HOME, attempt(actions[0], LAB, "a"));
     for (int i = 1; i < actions.length; i++) {
       all = guard.permit(Caller.HOME, attempt(actions[i], LAB, "a"), all);
     }
     return all;
   }
 
-  private Millrace permit(S3Action action, VersionId version) {
+  private Permit permit(S3Action action, VersionId version) {
     return guard.permit(
         Caller.HOME, new S3Access.Attempt(action, LAB, "a", Optional.of(version), _ -> List.of()));
   }
 
-  private static ObjectStore objects(Millrace permit) {
-    return permit.files().objects();
+  private static void read(Permit permit, ObjectRef ref) {
+    permit.objects().find(ref).open(ByteRange.whole(), Optional.empty()).close();
   }
 
-  private static void read(Millrace permit, ObjectRef ref) {
-    objects(permit).find(ref).open(ByteRange.whole(), Optional.empty()).close();
+  private static void put(Permit permit, ObjectDetails details, ObjectCondition condition) {
+    permit.objects().put(named("a", details), body(), condition);
   }
 
-  private static void put(Millrace permit, ObjectDetails details, ObjectCondition condition) {
-    objects(permit).put(named("a", details), body(), condition);
+  private static void retain(Permit permit, boolean bypass) {
+    permit.objects().amend(A, new Amendment.Retain(Optional.empty(), bypass));
   }
 
-  private static void retain(Millrace permit, boolean bypass) {
-    objects(permit).amend(A, new Amendment.Retain(Optional.empty(), bypass));
-  }
-
-  private MultipartUpload upload(Millrace permit) {
-    VersionId id = objects(store).begin(named("a", ObjectDetails.NONE)).id();
-    return objects(permit).upload(LAB, KEY, id);
+  private MultipartUpload upload(Permit permit) {
+    VersionId id = store.files().objects().begin(named("a", ObjectDetails.NONE)).id();
+    return permit.objects().upload(LAB, KEY, id);
   }
 
   private static NewObject named(String key, ObjectDetails details) {
@@ -367,9 +354,11 @@ final class S3PermitTest {
     return encryption.equals(Encryption.NONE) ? Encryption.MANAGED : Encryption.NONE;
   }
 
-  private ObjectInfo complete(Millrace permit, ObjectCondition condition) {
-    VersionId id = objects(store).begin(named("a", ObjectDetails.NONE)).id();
-    objects(store)
+  private ObjectInfo complete(Permit permit, ObjectCondition condition) {
+    VersionId id = store.files().objects().begin(named("a", ObjectDetails.NONE)).id();
+    store
+        .files()
+        .objects()
         .upload(LAB, KEY, id)
         .put(
             1,
@@ -379,7 +368,8 @@ final class S3PermitTest {
                 Optional.empty(),
                 Optional::empty),
             Optional.empty());
-    return objects(permit)
+    return permit
+        .objects()
         .upload(LAB, KEY, id)
         .complete(
             List.of(1), _ -> new MultipartUpload.Whole("etag-1", Optional.empty()), condition);
@@ -387,19 +377,19 @@ final class S3PermitTest {
 
   @Test
   void aWriterLooksUpOnlyTheVersionOfItsOwnUploadAndCannotReadIt() {
-    Millrace writing = permit(PUT_OBJECT);
+    Permit writing = permit(PUT_OBJECT);
     ObjectInfo completed = complete(writing, ALWAYS);
-    assertThat(objects(writing).find(completed.ref()).info()).isEqualTo(completed);
+    assertThat(writing.objects().find(completed.ref()).info()).isEqualTo(completed);
     assertThat(passes(writing, it -> read(it, completed.ref()))).isFalse();
-    assertThat(passes(writing, it -> objects(it).find(older.ref()))).isFalse();
+    assertThat(passes(writing, it -> it.objects().find(older.ref()))).isFalse();
   }
 
   @Test
   void aConditionalCopyNeedsToReadItsTargetAndVersioningItsOwnAction() {
     var etag =
         new ObjectCondition(Optional.of("x"), Optional.empty(), Optional.empty(), Optional.empty());
-    Millrace copying = guard.permit(Caller.HOME, attempt(PUT_OBJECT, LAB, "b"), permit(GET_OBJECT));
-    assertThat(passes(copying, it -> objects(it).copy(A, named("b", ObjectDetails.NONE), etag)))
+    Permit copying = guard.permit(Caller.HOME, attempt(PUT_OBJECT, LAB, "b"), permit(GET_OBJECT));
+    assertThat(passes(copying, it -> it.objects().copy(A, named("b", ObjectDetails.NONE), etag)))
         .isFalse();
     assertThat(
             Stream.of(PUT_ENCRYPTION_CONFIGURATION, PUT_BUCKET_VERSIONING)
@@ -407,7 +397,7 @@ final class S3PermitTest {
                     passes(
                         permit(action),
                         it ->
-                            objects(it)
+                            it.objects()
                                 .configure(
                                     LAB, old -> old.with(BucketSettings.Versioning.SUSPENDED)))))
         .containsExactly(false, true);
@@ -415,10 +405,10 @@ final class S3PermitTest {
 
   @Test
   void anAclIsSetOnTheVersionThatWasLookedUpAndOnNoOther() {
-    Millrace sharing = permit(PUT_OBJECT_ACL);
-    ObjectRef found = sharing.files().stat(A).ref();
-    assertThat(objects(sharing).amend(found, new Amendment.Acl("")).id()).isEqualTo(newer.id());
-    assertThat(passes(sharing, it -> objects(it).amend(older.ref(), new Amendment.Acl(""))))
+    Permit sharing = permit(PUT_OBJECT_ACL);
+    ObjectRef found = sharing.objects().stat(A).ref();
+    assertThat(sharing.objects().amend(found, new Amendment.Acl("")).id()).isEqualTo(newer.id());
+    assertThat(passes(sharing, it -> it.objects().amend(older.ref(), new Amendment.Acl(""))))
         .isFalse();
   }
 
@@ -442,19 +432,19 @@ final class S3PermitTest {
     List<ObjectRef> lost = List.of(store.put(LAB, "ab", "x".repeat(5000)).ref());
     store.loseVolumes();
     for (S3Action action : List.of(LIST_BUCKET, LIST_BUCKET_VERSIONS)) {
-      assertThat(permit(action).files().lost(lost)).isEqualTo(lost);
+      assertThat(permit(action).objects().lost(lost)).isEqualTo(lost);
       assertThat(
               passes(
                   permit(action),
                   it ->
-                      it.files()
+                      it.objects()
                           .lost(
                               List.of(
                                   lost.getFirst(), ObjectRef.current(LAB, new ObjectKey("b"))))))
           .isFalse();
     }
-    assertThat(passes(permit(GET_OBJECT), it -> it.files().lost(lost))).isFalse();
-    assertThat(permit(GET_OBJECT).files().lost(List.of(A))).isEmpty();
-    assertThat(permit(GET_OBJECT).files().lost(List.of())).isEmpty();
+    assertThat(passes(permit(GET_OBJECT), it -> it.objects().lost(lost))).isFalse();
+    assertThat(permit(GET_OBJECT).objects().lost(List.of(A))).isEmpty();
+    assertThat(permit(GET_OBJECT).objects().lost(List.of())).isEmpty();
   }
 }
