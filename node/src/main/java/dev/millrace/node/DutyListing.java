@@ -30,7 +30,8 @@ final class DutyListing {
                 DutyCondition.UNKNOWN,
                 Optional.empty(),
                 Optional.empty(),
-                node.unknown()));
+                node.unknown(),
+ /* overdue= */ Optional.empty()));
       }
       for (DutyState state : node.states()) {
         duties.add(

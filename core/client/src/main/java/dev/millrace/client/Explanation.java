@@ -15,8 +15,7 @@ import java.util.Optional;
 /// @param inputs the requested page of those inputs, in order
 /// @param ancestors the known earlier jobs from which the result derives, nearest first
 /// @param inputFolder the deepest folder that contains all inputs, as `bucket/prefix/`. It is
-///   absent if the inputs are in several buckets or are copies of local files, or if the node runs
-///   release 0.2
+///   absent if the inputs are in several buckets or are copies of local files
 public record Explanation(
     JobInfo job,
     JobInfo computed,

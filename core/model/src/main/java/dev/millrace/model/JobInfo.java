@@ -84,8 +84,8 @@ public record JobInfo(
             .orElseGet(() -> failure.orElse("").contains("'millrace retry " + id + " --failed'"));
   }
 
-  /// The size of the output that the job keeps for a retry. It is absent if the job keeps none, or
-  /// if the server is too old to count it. Cancelling the job discards that output.
+  /// The size of the output that the job keeps for a retry. It is absent if the job keeps none.
+  /// Cancelling the job discards that output.
   public Optional<Long> keptBytes() {
     return errorInfo.flatMap(info -> info.number(ErrorInfo.KEPT_BYTES));
   }

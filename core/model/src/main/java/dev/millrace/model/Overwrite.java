@@ -56,8 +56,7 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
     return new Overwrite(mode, Optional.empty(), Optional.empty());
   }
 
-  /// Whether a conflict stops the job from publishing. Such a policy requires the store's data
-  /// format to be at least 13, that of release 0.7.
+  /// Whether a conflict stops the job from publishing.
   public boolean enforced() {
     return mode != Mode.ALWAYS;
   }

@@ -57,7 +57,7 @@ public final class JobSources {
         return lookup.apply(catalog, tried);
       } catch (MillraceException e) {
         ObjectRef renamed =
-            e.code().kind() == ErrorCode.Kind.USER ? currentName(catalog, ref) : tried;
+            e.code().kind() == ErrorCode.Kind.USER ? MoveRecord.present(catalog::query, ref) : tried;
         if (renamed.equals(tried)) {
           throw e;
         }
@@ -66,11 +66,6 @@ public final class JobSources {
     }
   }
 
-  private static ObjectRef currentName(Catalog catalog, ObjectRef ref) {
-    // A master of release 0.3 has no records of moves, and denies a balancer access to them.
-    return Failures.emptyOn(Failures.USER_ERRORS, () -> MoveRecord.present(catalog::query, ref))
-        .orElse(ref);
-  }
 
   private static StoredVersion find(Catalog catalog, ObjectRef ref, String what, String remedy) {
     return switch (catalog.query(new CatalogQuery.GetVersion(ref))) {

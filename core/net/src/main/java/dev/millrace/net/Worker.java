@@ -58,7 +58,7 @@ public interface Worker extends AutoCloseable {
   List<TaskStatus> status();
 
   /// The attempts of a job that have started to compute. Waits for the network. Fails if the worker
-  /// can't be reached, or runs release 0.5 or earlier.
+  /// can't be reached.
   default List<RunningTask> running(JobId job, LogRequest logs) {
     return List.of();
   }

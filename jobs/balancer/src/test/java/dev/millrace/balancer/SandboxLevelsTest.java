@@ -151,7 +151,7 @@ final class SandboxLevelsTest {
 
   @Test
   void anEnvironmentWithoutNamespacesGoesOnlyToWorkersThatRelocateIt() {
-    var _ = workers.join(1, RESTRICTED).report(); // It reports what release 0.6 does.
+    var _ = workers.join(1, RESTRICTED).report();
     Program program =
         command("cat").with(ProgramSettings.NONE.withEnvironmentArchive(Optional.of(input)));
     var request =
@@ -169,8 +169,7 @@ final class SandboxLevelsTest {
     var plain = new JobProgram(job.id(), command("cat"), Sha256.of(new byte[0]), options, 1);
     String restricted = Equipment.entryOf(RESTRICTED);
     assertThat(offer(Map.of(restricted, true)).canRun(plain)).isTrue();
-    assertThat(offer(Map.of(restricted, true)).canRun(task)).isFalse();
-    assertThat(offer(Map.of(restricted, true, Equipment.RELOCATION, true)).canRun(task)).isTrue();
+    assertThat(offer(Map.of(restricted, true)).canRun(task)).isTrue();
     assertThat(offer(Map.of(Equipment.COMPLETE, true)).canRun(task)).isFalse();
   }
 
@@ -193,7 +192,7 @@ final class SandboxLevelsTest {
   }
 
   @Test
-  void aStepWithoutAnImageNeedsAWorkerOfRelease08() {
+  void aStepWithoutAnImageNeedsAWorkerThatMountsEnvironments() {
     Program program = Step.of(List.of("true")).program(Optional.empty());
     var task =
         new JobProgram(
@@ -210,7 +209,7 @@ final class SandboxLevelsTest {
         command("cat").with(ProgramSettings.NONE.withEnvironmentArchive(Optional.of(image())));
     var _ = workers.join(1, RESTRICTED).report();
     assertThatThrownBy(() -> run(program, true)).hasMessageContaining("images need bubblewrap");
-    var _ = workers.join(2, FULL).report(); // It reports what release 0.6 does.
+    var _ = workers.join(2, FULL).report(); // It reports no architecture.
     assertThatThrownBy(() -> run(program, true))
         .hasMessageContaining("no worker can run arm64 images");
   }

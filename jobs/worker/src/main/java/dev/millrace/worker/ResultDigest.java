@@ -34,7 +34,7 @@ final class ResultDigest {
 
   Sha256 finish(Bytes state, Map<String, Long> counters) {
     Map<String, Long> compared = new TreeMap<>(counters);
-    // Workers before release 0.8 lack this counter, and their results must still compare equal.
+    // This counter describes the worker's checks, not the result.
     compared.remove(RunNotes.LIMITS_CHECKED);
     compared.forEach((name, count) -> add('c', name.getBytes(UTF_8), count));
     add('s', state.toArray(), 0);

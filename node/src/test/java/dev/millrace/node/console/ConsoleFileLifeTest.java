@@ -133,16 +133,7 @@ final class ConsoleFileLifeTest {
         .contains("Renamed 0 files. 1 file was not moved");
     String download = "/files/" + name + "/download?file=feb/export.csv";
     assertThat(user.get(download).body()).isEqualTo("feb/export.csv");
-    post(
-        "move",
-        "file",
-        "jan/export.csv",
-        "target",
-        name + "/feb/",
-        "confirmed",
-        "on",
-        "conflicts",
-        "replace");
+    confirm(post("move", "file", "jan/export.csv", "target", name + "/feb/"), "replace");
     assertThat(user.get(download).body()).isEqualTo("jan/export.csv");
   }
 
@@ -252,16 +243,7 @@ final class ConsoleFileLifeTest {
       Answer question = post("rename", "file", answer + "/a.csv", "name", "b.csv");
       assertThat(question.text())
           .contains("Name conflicts", target + "cleaned.csv", "can still read its rows");
-      post(
-          "rename",
-          "file",
-          answer + "/a.csv",
-          "name",
-          "b.csv",
-          "confirmed",
-          "on",
-          "conflicts",
-          answer);
+      confirm(question, answer);
       assertThat(producers(target)).containsOnly(skips ? there : moved);
       assertThat(analysisOf(answer + "/b.csv").map(Analysis::job)).contains(moved);
     }
@@ -274,7 +256,7 @@ final class ConsoleFileLifeTest {
     List<JobId> jobs = List.of(analyse("a.csv"), analyse("b.csv"));
     files.delete(bucket, new ObjectKey("b.csv"));
 
-    post("rename", "file", "a.csv", "name", "b.csv", "confirmed", "on", "conflicts", "both");
+    confirm(post("rename", "file", "a.csv", "name", "b.csv"), "both");
     assertThat(producers("analyses/b (2).csv/")).containsOnly(jobs.getFirst());
     assertThat(producers("analyses/b.csv/")).containsOnly(jobs.getLast());
   }
@@ -375,6 +357,10 @@ final class ConsoleFileLifeTest {
 
   private Answer post(String action, String... fields) {
     return user.finish(user.post("/files/" + name + "/" + action, fields));
+  }
+
+  private void confirm(Answer question, String conflicts) {
+    user.finish(user.fillIn(question.one("form"), "conflicts", conflicts));
   }
 
   private String share(String... fields) {

@@ -181,13 +181,18 @@ final class DamagedTargetTest {
     assertThat(store.problems()).isEmpty();
   }
 
+  /// Leaves the target as release 0.3.0 wrote it, with one copy of each file.
+  private void dropSecondCopies() {
+    target.files().keySet().stream()
+        .filter(file -> file.startsWith(BackupTarget.COPIES))
+        .toList()
+        .forEach(target::lose);
+  }
+
   @Test
   void afterOneRunAnyOneFileOfAnOldTargetCanGoAndNoRowIsLost() {
-    store.writeSecondCopies(false);
     String old = store.snapshot();
-    target.lose(Repository.secondCopyName(BackupTarget.MARKER));
-    assertThat(target.files().keySet()).noneMatch(file -> file.startsWith(BackupTarget.COPIES));
-    store.writeSecondCopies(true);
+    dropSecondCopies();
     store.put("small", 200);
     String next = store.snapshot();
     Map<String, byte[]> whole = target.files();
@@ -242,10 +247,9 @@ final class DamagedTargetTest {
 
   @Test
   void lostRowsOfAnOldTargetCostOnlyWhatTheyHeld() {
-    store.writeSecondCopies(false);
     IntStream.range(10, 40).forEach(i -> store.put("n" + i, 1000));
     String id = store.snapshot();
-    target.lose(Repository.secondCopyName(BackupTarget.MARKER));
+    dropSecondCopies();
     target.breakSector(BackupTarget.MARKER, 0);
     Map<String, byte[]> whole = target.files();
     String rows =

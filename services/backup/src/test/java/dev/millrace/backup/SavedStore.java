@@ -93,7 +93,6 @@ final class SavedStore implements AutoCloseable {
   final FileRestore.Store restoring;
   private final List<BackupKey> earlierKeys = new ArrayList<>();
   private BackupKey key = new BackupKey(DataKey.random(new SecureRandom()));
-  private boolean secondCopies = true;
 
   SavedStore(Path folder) {
     this.folder = folder;
@@ -145,10 +144,6 @@ final class SavedStore implements AutoCloseable {
     clock.advanceMillis(Duration.ofHours(hours).toMillis());
   }
 
-  /// Without second copies, the tasks write as those of release 0.3.0 did.
-  void writeSecondCopies(boolean on) {
-    secondCopies = on;
-  }
 
   /// Returns the key that was replaced.
   BackupKey replaceKey() {
@@ -208,9 +203,6 @@ final class SavedStore implements AutoCloseable {
             new Duties(clock));
     try {
       Repository opened = repository().open();
-      if (!secondCopies) {
-        opened.disableSecondCopies();
-      }
       return new BackupTaskExecutor(parts, opened, folder.resolve("scratch"), UNWATCHED)
           .run(request);
     } catch (MillraceException e) {

@@ -217,9 +217,9 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     var _ = parts.guard().jobs(owner, id).submit(request(files, cutoff));
   }
 
-  /// Returns the options for the rule's jobs. They always run in the strictest sandbox. Once the
-  /// cluster has the storage format of release 0.7, they may overwrite only unchanged files that a
-  /// job produced (`GENERATED`), and never a user's own file.
+  /// Returns the options for the rule's jobs. They always run in the strictest sandbox. They
+  /// may overwrite only unchanged files that a job produced (`GENERATED`), and never a user's own
+  /// file.
   ///
   /// @param cutoff a file that was stored after this sequence number counts as changed
   JobOptions options(Optional<Long> cutoff) {

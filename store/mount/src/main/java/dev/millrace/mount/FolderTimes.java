@@ -15,9 +15,8 @@ import java.util.TreeMap;
 /// at once, and without another request. The store gives a folder the creation time of the version
 /// or delete marker that changed it, so the mount notes that time here until a lookup confirms it.
 ///
-/// If the store gives no time for a folder, as a node of release 0.7 doesn't, the folder shows the
-/// time of mounting or of this mount's last change. A workflow engine then repeats work rather than
-/// skipping it.
+/// If the store gives no time for a folder, the folder shows the time of mounting or of this
+/// mount's last change. A workflow engine then repeats work rather than skipping it.
 final class FolderTimes {
   private static final int MAX_NOTES = 100_000;
 

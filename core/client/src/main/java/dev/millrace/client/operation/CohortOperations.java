@@ -49,7 +49,6 @@ public final class CohortOperations {
   /// @param priority how urgently the recording needs review, or 0 if nothing stands out. Higher
   ///   values are listed first
   /// @param reasons why the recording needs review or could not be assessed, most important first
-  /// @param assessment absent in responses from release 0.3.0
   public record PersonSummary(
       String name,
       Optional<String> from,

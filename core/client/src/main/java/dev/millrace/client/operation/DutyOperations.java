@@ -32,8 +32,8 @@ public final class DutyOperations {
   /// @param node the node's short id
   /// @param failures the number of failures since the last success, or absent if unknown
   /// @param lastError the cause of the latest failure, or why the state is unknown
-  /// @param overdue true if a run has stopped making progress. The state is then `FAILING`, which
-  ///   earlier clients understand. Nodes before release 0.6 omit it
+  /// @param overdue true if a run has stopped making progress. The state is then `FAILING`. It is
+  ///   absent if the node is unreachable
   public record DutyStatus(
       String name,
       String node,
@@ -42,16 +42,6 @@ public final class DutyOperations {
       Optional<Long> failures,
       Optional<String> lastError,
       Optional<Boolean> overdue) {
-    /// A status that doesn't say whether the duty is overdue.
-    public DutyStatus(
-        String name,
-        String node,
-        DutyCondition state,
-        Optional<Long> lastSuccessMillis,
-        Optional<Long> failures,
-        Optional<String> lastError) {
-      this(name, node, state, lastSuccessMillis, failures, lastError, Optional.empty());
-    }
   }
 
   public record DutyList(List<DutyStatus> duties) {}

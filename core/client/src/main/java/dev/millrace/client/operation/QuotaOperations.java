@@ -29,7 +29,7 @@ public final class QuotaOperations {
   /// @param usedShare the used fraction of the limit that is closest to being reached, or 0 without
   ///   a limit
   /// @param keptBytes the output that failed jobs keep for this bucket, which is not part of
-  ///   `usedBytes`. Releases before 0.8 don't report it
+  ///   `usedBytes`
   public record BucketUsage(
       BucketName bucket,
       long usedBytes,
@@ -64,8 +64,7 @@ public final class QuotaOperations {
   /// An account's usage, which covers the buckets that it created and its jobs' inputs and results.
   ///
   /// @param slots the maximum number of its tasks that may run at once
-  /// @param keptBytes the output that its failed jobs keep, which is not part of `usedBytes`.
-  ///   Releases before 0.8 don't report it
+  /// @param keptBytes the output that its failed jobs keep, which is not part of `usedBytes`
   public record AccountUsage(
       String name,
       long usedBytes,

@@ -89,7 +89,6 @@ public final class RuleOperations {
     }
 
     /// Returns the value for `RuleDefinition.options`, which is empty if these are the defaults.
-    /// Omitting them keeps the definition valid for release 0.3, which refuses any options.
     public Optional<RuleOptions> unlessUsual() {
       return Optional.of(this).filter(options -> !options.equals(USUAL));
     }

@@ -50,8 +50,7 @@ final class RemoteObject implements OpenObject {
   }
 
   /// Implements [dev.millrace.client.Files#openPart], which opens one range of a larger download.
-  /// The gateway keeps the version readable between the ranges, even if it is destroyed. An older
-  /// gateway treats the request as an ordinary download.
+  /// The gateway keeps the version readable between the ranges, even if it is destroyed.
   static RemoteObject part(
       NodeDispatcher nodes, ApiClient api, ObjectRef version, ByteRange range) {
     return new RemoteObject(
@@ -76,8 +75,7 @@ final class RemoteObject implements OpenObject {
   }
 
   /// Implements [Plans#open]. The gateway responds either with the content, or with a JSON plan
-  /// that lets the client read the chunks directly from the storage nodes. An older gateway ignores
-  /// the request for a plan, and sends the content.
+  /// that lets the client read the chunks directly from the storage nodes.
   ///
   /// @param leastBytes the smallest download for which the client wants a plan
   static Plans.Opened openOrGetPlan(

@@ -117,8 +117,7 @@ public sealed interface CatalogQuery<R> {
   }
 
   /// Like [ListJobs], but skips jobs that don't match the filter. The caller must apply the filter
-  /// too, because the catalog returns all jobs while its job index is incomplete, or if the master
-  /// runs release 0.2.
+  /// too, because the catalog returns all jobs while its job index is incomplete.
   record FindJobs(JobFilter filter, Optional<JobId> before, int limit)
       implements CatalogQuery<Page<Job>> {
     public FindJobs {

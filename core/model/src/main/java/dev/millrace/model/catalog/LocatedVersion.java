@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 /// same moment. The rows tell a reader which nodes have the data.
 ///
 /// @param volumes in the order of the version's chunks. A row may be missing because the catalog
-///   doesn't have it, the response was full, or a master of an older release responded. Readers
-///   fetch missing rows with [CatalogQuery.ListVolumes]
+///   doesn't have it, or because the response was full. Readers fetch missing rows with
+///   [CatalogQuery.ListVolumes]
 public record LocatedVersion(ObjectVersion version, List<Volume> volumes) {
   public LocatedVersion {
     volumes = List.copyOf(volumes);

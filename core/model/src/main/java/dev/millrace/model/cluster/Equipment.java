@@ -20,7 +20,6 @@ public record Equipment(
   public static final int PROGRAMS = 256;
 
   /// The key in `sandbox` that says whether the self-test passed at the full isolation level.
-  /// Balancers of release 0.5 know no other level.
   public static final String COMPLETE = "complete";
 
   /// The key in `sandbox` that says whether the sandbox can limit CPU use. Commands may run without
@@ -28,11 +27,11 @@ public record Equipment(
   public static final String PROCESSOR_LIMIT = "processor limit";
 
   /// The key in `sandbox` that says whether the node can run stored software environments without
-  /// Linux namespaces, which nodes before release 0.7 can't.
+  /// Linux namespaces. Every node can, but a balancer of release 0.8 still looks for the key.
   public static final String RELOCATION = "relocates environments";
 
   /// The key in `sandbox` that says whether the node can run steps that have environments or no
-  /// image, which nodes before release 0.8 can't.
+  /// image, which needs Linux namespaces.
   public static final String STEP_ENVIRONMENTS = "mounts environments in steps";
 
   /// The equipment of a node that has not reported yet.
@@ -49,7 +48,6 @@ public record Equipment(
   }
 
   /// The entry of `sandbox` that says whether the node can run container images of an architecture.
-  /// Nodes before release 0.7 have no such entry.
   public static String entryOfImages(String architecture) {
     return "runs " + architecture + " images";
   }

@@ -14,7 +14,7 @@ import java.util.Optional;
 /// @param imageArchitecture present if the job runs in a container image. The scheduler uses it to
 ///   choose workers, and doesn't send it to them
 /// @param account for a workflow step, the id of its owner, or [#NO_OWNER]. Steps share cached
-///   files only if they have the same one. Releases before 0.8 don't send it
+///   files only if they have the same one
 public record JobProgram(
     JobId job,
     Program program,

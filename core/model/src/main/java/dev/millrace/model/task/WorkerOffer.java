@@ -98,17 +98,9 @@ public record WorkerOffer(
             || equipment
                 .sandboxLevel()
                 .filter(level -> job.options().requiredSandbox().permits(level, job.program()))
-                .filter(level -> level.hasNamespaces() || canRelocateFor(job.program()))
                 .isPresent());
   }
 
-  /// Whether the program can run in a sandbox that has no Linux namespaces. Such a sandbox can't
-  /// put a stored software environment at its usual path. The program must therefore use no
-  /// environment, or the worker must be able to *relocate* it, which means to run it elsewhere.
-  private boolean canRelocateFor(Program program) {
-    return program.settings().environmentArchive().isEmpty()
-        || equipment.sandbox().getOrDefault(Equipment.RELOCATION, false);
-  }
 
   public WorkerOffer hostedBy(NodeId member) {
     return new WorkerOffer(

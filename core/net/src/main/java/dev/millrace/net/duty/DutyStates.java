@@ -150,8 +150,7 @@ final class DutyStates {
   }
 
   /// Records a failure. Only the 1st, 2nd, 4th, 8th and so on are logged, so that a duty with a
-  /// short period doesn't flood the log. The event name and its first two fields are the same as in
-  /// release 0.3.0, because log filters match them.
+  /// short period doesn't flood the log. Log filters match the event name and its first two fields.
   void failed(Duty duty, String subject, Throwable cause) {
     DutyState updated =
         change(

@@ -182,12 +182,6 @@ final class SessionClient implements Registration {
     if (leaderless || credentials.needsRenewal()) {
       sessions.clear();
     }
-    // The session key also encrypts the keys that are sent with a job's tasks. If those couldn't be
-    // decrypted, the leader has another session key, so reopen the session. With a leader before
-    // release 0.6, whose probes have no key id, this is the only sign of such a mismatch.
-    if (credentials.sessionKeys().takeDecryptionFailure()) {
-      map.leader().ifPresent(leader -> dropSessionIf(leader, _ -> true));
-    }
     List<Member> masters = map.with(Role.MASTER);
     masters.stream().filter(master -> !hasSession(master)).forEach(port::reconnectIfDown);
     List<Member> others = leaderless ? nextToAsk(map) : List.of();
@@ -296,7 +290,7 @@ final class SessionClient implements Registration {
         port.changed().signal();
       }
       dropSessionIf(
-          sender.id(), session -> HeartbeatSessionKey.differs(session.keyId(), probe.keyId()));
+          sender.id(), session -> !session.keyId().equals(probe.keyId()));
       subscribeIfSilent(sender, probe.publisherPort());
     }
   }

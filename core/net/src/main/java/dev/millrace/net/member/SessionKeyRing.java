@@ -28,12 +28,6 @@ public final class SessionKeyRing {
   @GuardedBy("this")
   private List<Entry> entries = List.of();
 
-  private final AtomicBoolean decryptionFailed = new AtomicBoolean();
-
-  /// Whether the keys of any task could not be decrypted since the last call.
-  boolean takeDecryptionFailure() {
-    return decryptionFailed.getAndSet(false);
-  }
 
   /// Adds the key of a new session.
   public synchronized void add(NodeId master, SessionCipher cipher) {
@@ -70,7 +64,6 @@ public final class SessionKeyRing {
         return TaskKeys.CODEC.read(plain.get());
       }
     }
-    decryptionFailed.set(true);
     throw new MillraceException(
         ErrorCode.UNAVAILABLE,
         "job %s: its keys are not encrypted for a session of this worker: order the task again"

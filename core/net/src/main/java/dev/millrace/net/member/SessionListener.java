@@ -257,7 +257,7 @@ public final class SessionListener {
         HeartbeatSessionKey.derive(handshake.secret(), ready.salt(), node, handshake.generation());
     Bytes keyId = HeartbeatSessionKey.id(key);
     synchronized (this) {
-      if (HeartbeatSessionKey.differs(keyId, ready.keyId())
+      if (!keyId.equals(ready.keyId())
           || !handshakes.remove(node, handshake)) {
         throw new MillraceException(
             ErrorCode.NO_SUCH_SESSION,

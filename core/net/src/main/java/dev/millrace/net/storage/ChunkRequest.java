@@ -240,7 +240,7 @@ final class ChunkRequest {
     fields.put(ChunkHttp.CRC, HexFormat.of().toHexDigits(requestSummary.crc()));
     fields.put(ChunkHttp.NONCE, Text.hex(requestSummary.nonce()));
     fields.put(ChunkHttp.PROOF, requestSummary.proof(grant));
-    // Ask the node for interim responses that report the write's progress.
+    // A node of release 0.8 reports a write's progress only if it is asked to.
     if (operation == Operation.WRITE) {
       fields.put(ChunkHttp.PROGRESS, "1");
     }

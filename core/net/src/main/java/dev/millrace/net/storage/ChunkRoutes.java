@@ -116,7 +116,7 @@ public final class ChunkRoutes implements HttpHandler {
     this.guard = new ChunkGuard(keyCache, view::leaderMillis);
     this.replayFilter =
         new ReplayFilter(
-            ReplayFilter.MAX_NONCES, ReplayFilter.MAX_TOKENS, view::leaderMillis, Clock.system());
+            ReplayFilter.MAX_NONCES, ReplayFilter.MAX_TOKENS, view::leaderMillis);
     this.streams = new ChunkStreams(this.chunks, others, peers, admission);
   }
 
@@ -135,7 +135,6 @@ public final class ChunkRoutes implements HttpHandler {
         token.matchesNodeRun(view.generation())
             ? replayFilter.checkAndRemember(
                 token.untilMillis(),
-                Grants.lifetimeOf(token.access()),
                 request.requestSummary.nonce())
             : ReplayFilter.Verdict.RETIRED;
     if (verdict != ReplayFilter.Verdict.FIRST) {

@@ -15,15 +15,11 @@ final class ProgressReports {
 
   private final Exchange exchange;
 
-  /// Whether the writer asked for reports. A writer of an earlier release would mistake one for the
-  /// final response.
-  private final boolean reportsRequested;
 
   private long lastNanos = Clock.system().nanoTime();
 
   ProgressReports(Exchange exchange) {
     this.exchange = exchange;
-    this.reportsRequested = exchange.header(ChunkHttp.PROGRESS).isPresent();
   }
 
   /// Tells the writer to send the body of a streamed write, for which it waits until the node has
@@ -34,7 +30,7 @@ final class ProgressReports {
 
   /// Sends a report, unless the last one is recent.
   void reportIfDue() {
-    if (reportsRequested && Clock.system().nanoTime() - lastNanos >= INTERVAL.toNanos()) {
+    if (Clock.system().nanoTime() - lastNanos >= INTERVAL.toNanos()) {
       send("1");
     }
   }

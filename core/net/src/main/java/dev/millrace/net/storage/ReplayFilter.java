@@ -19,15 +19,15 @@ import java.util.function.LongSupplier;
 /// Thread-safe.
 ///
 /// A nonce is forgotten only by *retiring* its token, which is rejected from then on. The client
-/// then asks a master for a new token, as it does after an expiry. Tokens are retired in three
+/// then asks a master for a new token, as it does after an expiry. Tokens are retired in two
 /// cases:
 ///
 /// - If there are too many nonces, the expired tokens are retired. If that isn't enough, so is the
 ///   token with the most nonces.
 /// - If there are too many tokens, the one that expires first is retired.
-/// - A token that was issued before this process started is retired, because the nonces seen before
-///   a restart are lost. A current token records which start of the node it is for, but a token
-///   from an earlier release doesn't, so its issue time must be compared with the start time.
+///
+/// The nonces are lost at a restart, so the caller must refuse the tokens of earlier starts, with
+/// [dev.millrace.wire.access.ChunkToken#matchesNodeRun].
 ///
 /// Tokens are identified by their expiry time, so tokens that expire in the same millisecond are
 /// retired together.
@@ -50,8 +50,6 @@ final class ReplayFilter {
   private final int maxNonces;
   private final int maxTokens;
   private final LongSupplier leaderMillis;
-  private final Clock clock;
-  private final long startNanos;
 
   /// The nonces seen, keyed by their token's expiry time. An empty set marks a retired token.
   /// Entries are never removed merely because time has passed, since the leader's clock can go
@@ -66,33 +64,20 @@ final class ReplayFilter {
   @GuardedBy("this")
   private long retiredThroughMillis = Long.MIN_VALUE;
 
-  /// When this process started, on the leader's clock. Each request yields an estimate: the
-  /// leader's time minus this process's uptime. The earliest is kept, because an estimate from a
-  /// clock that was ahead would make new tokens seem to predate the start.
-  @GuardedBy("this")
-  private long startMillis = Long.MAX_VALUE;
 
   /// @param leaderMillis this node's estimate of the leader's time, by which tokens expire
-  ReplayFilter(int maxNonces, int maxTokens, LongSupplier leaderMillis, Clock clock) {
+  ReplayFilter(int maxNonces, int maxTokens, LongSupplier leaderMillis) {
     Check.that(maxNonces > maxTokens, "%d nonces for %d tokens", maxNonces, maxTokens);
     this.maxNonces = maxNonces;
     this.maxTokens = maxTokens;
     this.leaderMillis = leaderMillis;
-    this.clock = clock;
-    this.startNanos = clock.nanoTime();
   }
 
   /// Checks whether a correctly signed request is a replay, and remembers its nonce.
   ///
   /// @param untilMillis the token's expiry time
-  /// @param lifetime the token's lifetime
-  synchronized Verdict checkAndRemember(long untilMillis, Duration lifetime, long nonce) {
-    long nowMillis = leaderMillis.getAsLong();
-    long uptimeMillis =
-        TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos) + 1; // Rounded up.
-    startMillis = Math.min(startMillis, nowMillis - uptimeMillis);
-    // A token's expiry time minus its lifetime is the time at which it was issued.
-    if (untilMillis <= retiredThroughMillis || untilMillis - lifetime.toMillis() < startMillis) {
+  synchronized Verdict checkAndRemember(long untilMillis, long nonce) {
+    if (untilMillis <= retiredThroughMillis) {
       return Verdict.RETIRED;
     }
     Set<Long> seen = nonces.get(untilMillis);
@@ -106,7 +91,7 @@ final class ReplayFilter {
       return Verdict.REPEATED;
     }
     nonceCount++;
-    makeRoom(nowMillis);
+    makeRoom(leaderMillis.getAsLong());
     return Verdict.FIRST;
   }
 

@@ -142,18 +142,6 @@ final class SessionClientTest implements Clock, MemberKeys, RequestHandler, Hear
   }
 
   @ParameterizedTest
-  @CsvSource({"false, 1", "true, 2"})
-  void withAnOlderLeaderOnlyUnreadableTaskKeysRenewASession(boolean unreadable, int keys) {
-    if (unreadable) {
-      assertThatThrownBy(
-              () -> credentials.sessionKeys().decrypt(new JobId(new Id128(3, 3)), Entropy.secret()))
-          .isInstanceOf(MillraceException.class);
-    }
-    lastStepAfter(Duration.ofSeconds(5), Bytes.EMPTY);
-    assertThat(said).hasSize(keys);
-  }
-
-  @ParameterizedTest
   @CsvSource({"12, 1", "13, 2"})
   void aLeaderThatWritesAFormatBelow13IsRefused(int format, int sessions) {
     clusterFormat = format;

@@ -30,7 +30,7 @@ final class ReplayFilterTest {
           return TimeUnit.MILLISECONDS.toNanos(ageMillis);
         }
       };
-  private final ReplayFilter seen = new ReplayFilter(NONCES, TOKENS, clock::currentMillis, clock);
+  private final ReplayFilter seen = new ReplayFilter(NONCES, TOKENS, clock::currentMillis);
 
   private long newToken() {
     ageMillis++;
@@ -39,7 +39,7 @@ final class ReplayFilterTest {
 
   private void use(long token, int times) {
     for (int nonce = times; nonce > 0; nonce--) {
-      assertThat(seen.checkAndRemember(token, Grants.LIFETIME, nonce)).isEqualTo(FIRST);
+      assertThat(seen.checkAndRemember(token, nonce)).isEqualTo(FIRST);
     }
   }
 
@@ -49,9 +49,9 @@ final class ReplayFilterTest {
     long busy = newToken();
     use(quiet, 1);
     use(busy, NONCES);
-    assertThat(seen.checkAndRemember(busy, Grants.LIFETIME, 1)).isEqualTo(RETIRED);
-    assertThat(seen.checkAndRemember(quiet, Grants.LIFETIME, 1)).isEqualTo(REPEATED);
-    assertThat(seen.checkAndRemember(quiet, Grants.LIFETIME, 2)).isEqualTo(FIRST);
+    assertThat(seen.checkAndRemember(busy, 1)).isEqualTo(RETIRED);
+    assertThat(seen.checkAndRemember(quiet, 1)).isEqualTo(REPEATED);
+    assertThat(seen.checkAndRemember(quiet, 2)).isEqualTo(FIRST);
   }
 
   @Test
@@ -61,9 +61,9 @@ final class ReplayFilterTest {
     ageMillis += LIFETIME_MILLIS;
     long busy = newToken();
     use(busy, NONCES);
-    assertThat(seen.checkAndRemember(busy, Grants.LIFETIME, 1)).isEqualTo(REPEATED);
+    assertThat(seen.checkAndRemember(busy, 1)).isEqualTo(REPEATED);
     skewMillis = -30_000;
-    assertThat(seen.checkAndRemember(old, Grants.LIFETIME, 1)).isEqualTo(RETIRED);
+    assertThat(seen.checkAndRemember(old, 1)).isEqualTo(RETIRED);
     use(newToken(), 1);
   }
 
@@ -76,16 +76,8 @@ final class ReplayFilterTest {
     for (int i = 1; i < TOKENS; i++) {
       use(newToken(), 1);
     }
-    assertThat(seen.checkAndRemember(first, Grants.LIFETIME, 1)).isEqualTo(RETIRED);
-    assertThat(seen.checkAndRemember(second, Grants.LIFETIME, 1)).isEqualTo(REPEATED);
-  }
-
-  @Test
-  void aTokenFromBeforeTheStartIsRetired() {
-    long early = newToken() - 100;
-    ageMillis += 60_000;
-    assertThat(seen.checkAndRemember(early, Grants.LIFETIME, 1)).isEqualTo(RETIRED);
-    use(newToken(), 1);
+    assertThat(seen.checkAndRemember(first, 1)).isEqualTo(RETIRED);
+    assertThat(seen.checkAndRemember(second, 1)).isEqualTo(REPEATED);
   }
 
   @Test
@@ -103,14 +95,14 @@ final class ReplayFilterTest {
     long[] held = new long[TOKENS + 3];
     for (int nonce = 0; nonce < 500; nonce++) {
       int caller = nonce % 3 == 0 ? nonce % held.length : nonce % 2;
-      if (seen.checkAndRemember(held[caller], Grants.LIFETIME, nonce) != FIRST) {
+      if (seen.checkAndRemember(held[caller], nonce) != FIRST) {
         held[caller] = newToken();
-        assertThat(seen.checkAndRemember(held[caller], Grants.LIFETIME, nonce)).isEqualTo(FIRST);
+        assertThat(seen.checkAndRemember(held[caller], nonce)).isEqualTo(FIRST);
       }
       passed.add(new Request(held[caller], nonce));
       assertThat(passed)
           .noneMatch(
-              old -> seen.checkAndRemember(old.token(), Grants.LIFETIME, old.nonce()) == FIRST);
+              old -> seen.checkAndRemember(old.token(), old.nonce()) == FIRST);
       assertThat(seen.size()).isLessThanOrEqualTo(NONCES + TOKENS);
     }
   }

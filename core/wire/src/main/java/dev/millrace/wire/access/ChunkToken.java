@@ -32,8 +32,7 @@ import java.util.Optional;
 /// one-byte *mark* of it, so that the storage node can reject tokens from before its restart.
 ///
 /// @param client the node to which the token was issued
-/// @param start the [mark][#markOf] of the storage node's generation, or 0 if a master of an
-///   earlier release issued the token
+/// @param start the [mark][#markOf] of the storage node's generation
 /// @param keyNumber identifies the storage node's key that authenticates the token
 /// @param untilMillis when the token expires, by the leader's clock
 public record ChunkToken(Access access, NodeId client, int start, int keyNumber, long untilMillis) {
@@ -58,7 +57,7 @@ public record ChunkToken(Access access, NodeId client, int start, int keyNumber,
   /// @param generation the number of the node's current start, or 0 until the leader has assigned
   ///   it
   public boolean matchesNodeRun(int generation) {
-    return start == 0 || (generation > 0 && start == markOf(generation));
+    return generation > 0 && start == markOf(generation);
   }
 
   public byte[] encode() {

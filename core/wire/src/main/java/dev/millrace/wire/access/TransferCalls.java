@@ -65,7 +65,7 @@ public final class TransferCalls {
   public record ShortfallRequest(
       StoragePolicy policy, Set<VolumeId> volumes, List<Extent> chunks) {}
 
-  /// The missing copies and lost chunks. A leader of release 0.2 returns only the shortfall.
+  /// The missing copies and lost chunks.
   ///
   /// @param lost the requested chunks that are lost
   /// @param lossesPossible whether any chunk in the cluster may be lost

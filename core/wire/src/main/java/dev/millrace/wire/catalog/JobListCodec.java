@@ -10,7 +10,7 @@ import dev.millrace.wire.proto.Query;
 import java.util.Optional;
 
 /// Encodes the queries that list or count jobs, and the job counts. All these queries share one
-/// message type, because a master of release 0.2 would reject a new `oneof` case.
+/// message type.
 public final class JobListCodec {
   static final ResultEncoding<Optional<JobCounts>> COUNTS =
       new ResultEncoding<>(

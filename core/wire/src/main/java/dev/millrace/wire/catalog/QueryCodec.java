@@ -41,8 +41,6 @@ public final class QueryCodec {
       }
       case CatalogQuery.GetVersion get ->
           message.setGetVersion(Query.GetVersion.newBuilder().setRef(ValueCodec.write(get.ref())));
-      // This query reuses the `GetVersion` message, because an older master would reject a new
-      // message type.
       case CatalogQuery.LocateVersion locate ->
           message.setGetVersion(
               Query.GetVersion.newBuilder()

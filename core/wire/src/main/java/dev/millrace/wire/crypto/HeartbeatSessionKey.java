@@ -25,11 +25,6 @@ public final class HeartbeatSessionKey {
         Primitives.hkdf(key.getEncoded(), PURPOSE, ID_PURPOSE, Primitives.KEY_BYTES));
   }
 
-  /// Whether a peer's key id differs from ours. An empty id, which peers before release 0.6 send,
-  /// doesn't count as different.
-  public static boolean differs(Bytes ownId, Bytes peerId) {
-    return peerId.length() > 0 && !peerId.equals(ownId);
-  }
 
   /// Derives the key as the HKDF-SHA256 of the master's secret and the node's salt. The HKDF info
   /// is `millrace session v1`, the node's id, and its generation (the number of its current start)

@@ -105,7 +105,7 @@ public final class KeyCalls {
               KeyCallCodec::read));
 
   /// Asks whether a version that a worker has cached still exists. Returns 1 if so, and 0
-  /// otherwise. Since release 0.4.
+  /// otherwise.
   public static final Procedure<ObjectRef, Long> IS_STORED =
       new Procedure<>(Service.TASK_DATA, "is-stored", REF, NUMBER);
 
@@ -117,7 +117,7 @@ public final class KeyCalls {
       permitted("shipped", REF, SOURCE);
 
   /// Lists a page of the files that are mounted in a workflow step's sandbox, as they were when the
-  /// step was accepted. Since release 0.7.
+  /// step was accepted.
   public static final Procedure<Permitted<ListRequest>, ListPage> LIST_BOUND =
       permitted(
           "list-bound",

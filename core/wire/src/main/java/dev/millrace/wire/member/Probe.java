@@ -18,8 +18,7 @@ import java.util.stream.Collectors;
 ///   doesn't
 /// @param partitions the known network problems: pairs of nodes that can't connect (cuts), nodes
 ///   with very slow links (crawling), and hung nodes
-/// @param keyId identifies the leader's session key; empty without a session, and before release
-///   0.6
+/// @param keyId identifies the leader's session key; empty without a session
 public record Probe(
     MapVersion map,
     long clockMillis,

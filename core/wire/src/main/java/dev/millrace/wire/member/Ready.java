@@ -17,7 +17,7 @@ import dev.millrace.wire.proto.MemberProto.Open;
 /// @param version the Millrace version
 /// @param format the highest data format version (`FeatureFormat`) that the node supports
 /// @param equipment the node's cores, memory, programs and sandbox capabilities
-/// @param keyId identifies the session key that the node derived; empty before release 0.6
+/// @param keyId identifies the session key that the node derived
 public record Ready(
     Bytes salt,
     int udpPort,

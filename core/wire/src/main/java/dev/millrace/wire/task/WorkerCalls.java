@@ -45,7 +45,7 @@ public final class WorkerCalls {
   /// Asks for the running tasks of a job.
   public record TasksRequest(JobId job, LogRequest logs) {}
 
-  /// Lists a job's running tasks. Hosts of release 0.5 and earlier reject this call.
+  /// Lists a job's running tasks.
   public static final Procedure<Addressed<TasksRequest>, List<RunningTask>> RUNNING =
       new Procedure<>(
           Service.TASKS, "running", addressed(RunningTaskCodec.REQUEST), RunningTaskCodec.TASKS);

@@ -67,8 +67,8 @@ final class ChunkTokenTest {
   }
 
   @Test
-  void oneOfAnEarlierVersionSuitsAnyGeneration() {
-    assertThat(marked(0).matchesNodeRun(7)).isTrue();
+  void oneWithoutAMarkSuitsNoGeneration() {
+    assertThat(IntStream.range(0, 600).filter(marked(0)::matchesNodeRun)).isEmpty();
   }
 
   private static ChunkToken marked(int start) {

@@ -83,7 +83,7 @@ final class NetworkCheck {
         throw e;
       }
       unmeasured.add(
-          "from %s to %s: %s (both need release 0.4 or later)"
+          "from %s to %s: %s"
               .formatted(NetworkReport.name(from), NetworkReport.name(to), e.getMessage()));
     }
   }

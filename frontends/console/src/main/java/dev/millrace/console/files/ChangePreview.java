@@ -102,13 +102,11 @@ public final class ChangePreview {
     return form.checked("confirmed");
   }
 
-  /// Whether the user has confirmed every line of these sections. `form.checked` tests whether a
-  /// field is present. A form from release 0.5 has no `shown` field, and confirms everything.
+  /// Whether the user has confirmed every line of these sections.
   public boolean hasConfirmedAll(List<Section> sections) {
     Set<String> shown = Set.copyOf(List.of(form.text("shown").split(" ", -1)));
     return isConfirmed()
-        && (!form.checked("shown")
-            || sections.stream().flatMap(Section::hashes).allMatch(shown::contains));
+        && sections.stream().flatMap(Section::hashes).allMatch(shown::contains);
   }
 
   /// Returns `others` plus the hidden fields of a dialog that shows these sections.

@@ -42,7 +42,7 @@ import java.util.function.Predicate;
 final class StoreEvidence {
   private static final int MAX_EARLIER_VERSIONS = 100;
 
-  /// The errors of a server that has no such operation, or doesn't allow it to this account.
+  /// The errors of a server that doesn't accept the request, or doesn't allow it to this account.
   private static final Set<ErrorCode> REFUSALS =
       Set.of(ErrorCode.INVALID_ARGUMENT, ErrorCode.UNSUPPORTED, ErrorCode.ACCESS_DENIED);
 

@@ -292,9 +292,8 @@ public final class ChartReader {
       require(i == 0 ? width == 0 : width > 0 && width <= ChartWriter.MAX_MICROS);
       levels.add(new Level(width, pages(bytes), /* packed= */ false));
     }
-    // If the samples are packed, their level comes after the `count` ordinary ones, so that older
-    // releases ignore it. The first two ordinary levels are then only placeholders for those
-    // releases, and the packed level replaces both.
+    // If the samples are packed, their level comes after the `count` ordinary ones. The first
+    // two ordinary levels are then only placeholders, and the packed level replaces both.
     if (bytes.hasRemaining()) {
       require(count > 2 && bytes.getLong() == 0);
       levels.removeFirst();

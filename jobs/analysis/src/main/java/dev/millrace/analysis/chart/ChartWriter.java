@@ -172,9 +172,8 @@ public final class ChartWriter {
     DataOutputStream directory = new DataOutputStream(bytes);
     directory.writeInt(levels.size() + (packed ? 1 : 0));
     if (packed) {
-      // Releases up to 0.5.0 can't read packed samples. For those releases, write two placeholder
-      // levels: an empty one, and one that points to the finest aggregated level. The packed level
-      // goes last and is left out of the count above, so that they don't read it.
+      // The format puts two placeholder levels first: an empty one, and one that points to the
+      // finest aggregated level. The packed level goes last, and is left out of the count above.
       writeLevel(directory, /* widthMicros= */ 0, List.of());
       writeLevel(directory, /* widthMicros= */ 1, levels.get(1).pages);
       levels.add(levels.removeFirst());

@@ -17,8 +17,8 @@ public final class BuiltIn {
   /// The default template, which chooses the algorithm according to the recording's contents.
   public static final Template STANDARD = TemplateJson.parse(resource("standard.json"));
 
-  /// The templates that nodes running release 0.6.0 also know by name. All others are passed to
-  /// jobs as JSON.
+  /// The templates that jobs and rules store by name. All others are stored as JSON. Rules and
+  /// reusable results are matched by that stored argument, so the list must not change.
   static final List<Template> KNOWN_BY_NAME =
       List.of(
           STANDARD,

@@ -61,8 +61,8 @@ public final class TemplateJson {
     return new String(RecordJson.bytes(template), UTF_8);
   }
 
-  /// Encodes a template as a job argument: its name if it is a built-in template that older nodes
-  /// also know, and otherwise its JSON.
+  /// Encodes a template as a job argument: its name if it is one of `BuiltIn.KNOWN_BY_NAME`, and
+  /// otherwise its JSON.
   public static String toJobArgument(Template template) {
     return BuiltIn.KNOWN_BY_NAME.contains(template) ? template.name() : compact(template);
   }

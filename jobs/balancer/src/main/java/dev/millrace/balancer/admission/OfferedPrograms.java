@@ -202,7 +202,7 @@ public final class OfferedPrograms implements AutoCloseable {
     if (!mayHaveWorker(worker -> worker.runsImages(architecture))) {
       throw new MillraceException(
           ErrorCode.SANDBOX_INCOMPLETE,
-          "environment: no worker can run %s images: add an image for the workers' architecture, or start a worker with that architecture, bubblewrap and release 0.7.0 or later"
+          "environment: no worker can run %s images: add an image for the workers' architecture, or start a worker with that architecture and bubblewrap"
               .formatted(Text.printable(architecture)));
     }
   }
@@ -214,7 +214,7 @@ public final class OfferedPrograms implements AutoCloseable {
             worker -> worker.sandbox().getOrDefault(Equipment.STEP_ENVIRONMENTS, false))) {
       throw new MillraceException(
           ErrorCode.SANDBOX_INCOMPLETE,
-          "step: it has environments or no image, which needs a worker with bubblewrap and release 0.8.0 or later: see 'millrace doctor'");
+          "step: it has environments or no image, which needs a worker with bubblewrap: see 'millrace doctor'");
     }
   }
 

@@ -49,12 +49,9 @@ final class WaitReason {
           level == SandboxLevel.FULL ? "a complete sandbox" : "a " + level.label() + " sandbox";
       Optional<String> image = live.program.imageArchitecture();
       if (live.program.program().settings().isStepWithOwnSoftware()) {
-        sandbox += " with bubblewrap and release 0.8.0 or later";
+        sandbox += " with bubblewrap";
       } else if (image.isPresent()) {
-        sandbox += " that runs " + Text.printable(image.get()) + " images (release 0.7.0 or later)";
-      } else if (!level.hasNamespaces()
-          && live.program.program().settings().environmentArchive().isPresent()) {
-        sandbox += " and release 0.7.0 or later (for the environment)";
+        sandbox += " that runs " + Text.printable(image.get()) + " images";
       }
       return switch (live.program.program()) {
         case Program.Instruction instruction ->

@@ -74,8 +74,8 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
               sort.write(entries, run);
               return run.finish();
             });
-    // Set the counter only if the user chose a separator. A job with the default separator may also
-    // run on workers of release 0.5, which ignore the counter and so would compute other ranges.
+    // The counter changes how the keys are divided into ranges, and applies only to a chosen
+    // separator.
     if (!chosenSeparator.isEmpty() && survey.allSeparated()) {
       context.addToCounter(ALL_SEPARATED, 1);
     }

@@ -62,7 +62,6 @@ public final class Repository {
   private final Map<String, BackupKey> earlierKeys = new ConcurrentHashMap<>();
   private final Map<String, Integrity> damage = new ConcurrentHashMap<>();
   private final AtomicLong writtenBytes = new AtomicLong();
-  private volatile boolean writesSecondCopies = true;
   private volatile boolean sawMissingBlob;
 
   /// Creates a repository without accessing the target.
@@ -179,15 +178,6 @@ public final class Repository {
     return changing;
   }
 
-  /// Writes each file only once from now on, as release 0.3.0 did. Tests create old targets with
-  /// it.
-  public void disableSecondCopies() {
-    writesSecondCopies = false;
-  }
-
-  public boolean writesCopies() {
-    return writesSecondCopies;
-  }
 
   void write(String file, byte[] plain) {
     byte[] encrypted = key.encrypt(file, plain);
@@ -206,7 +196,7 @@ public final class Repository {
   void store(String file, byte[] bytes, int length, boolean hasSecondCopy) {
     Check.that(length < MAX_FILE_BYTES, "backup file of %d bytes", length);
     for (String name :
-        hasSecondCopy && writesSecondCopies ? List.of(file, secondCopyName(file)) : List.of(file)) {
+        hasSecondCopy ? List.of(file, secondCopyName(file)) : List.of(file)) {
       target.write(name, bytes, length);
       writtenBytes.addAndGet(length);
     }
@@ -256,7 +246,7 @@ public final class Repository {
     return choose(file, first, isStoredTwice(file) ? second : Copy.MISSING)
         .filter(plain ->
             !first.equals(new Copy(Integrity.INTACT, plain, /* current= */ true))
-                || (writesSecondCopies && !second.equals(first)))
+                || !second.equals(first))
         .isPresent();
   }
 

@@ -109,8 +109,7 @@ public final class TargetRepair {
             boolean hasCopy = index.packs().isStoredTwice(pack.id());
             boolean storeTwice =
                 hasCopy
-                    || (repository.writesCopies()
-                        && pack.blobs().stream().map(Pack.Blob::id).anyMatch(index::isCatalogBlob));
+                    || pack.blobs().stream().map(Pack.Blob::id).anyMatch(index::isCatalogBlob);
             Integrity found = repository.integrity(file);
             boolean needsRewrite =
                 storeTwice != hasCopy

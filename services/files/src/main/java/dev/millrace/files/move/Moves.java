@@ -359,9 +359,6 @@ public final class Moves {
 
   /// Moves a single file or folder. The client repeats the call, passing the continuation token
   /// from the previous response ([Moved#next]) as `after`, until a response has no token.
-  ///
-  /// If a node of release 0.3 began the move, the token is a key instead of a move id. A new move
-  /// then merges the remaining files into the destination.
   private Moved moveOne(Caller caller, MoveOperations.Move request) {
     Matcher next = CONTINUATION_TOKEN.matcher(request.after().orElse(""));
     if (next.matches()) {
@@ -371,13 +368,12 @@ public final class Moves {
         new Renamed(
             new KeyScope(request.bucket(), request.path()),
             new KeyScope(request.toBucket(), request.toPath()));
-    boolean merge = request.merge() || request.after().isPresent();
     // Reject conflicts, move the grants and policy statements along with the files, and allow two
     // version histories to be joined if one of them belongs to a deleted file.
     var one =
         new Request(
             List.of(rename),
-            merge,
+ request.merge(),
             /* onConflict= */ Optional.empty(),
             /* leaveRights= */ false,
             /* joinHistories= */ true);

@@ -208,11 +208,6 @@ record Policy(List<Statement> statements) {
                 text -> resource(bucket, text)));
   }
 
-  /// Renames MinIO's field `ID` to AWS's `Id`, the only spelling that a node of release 0.2 can
-  /// read.
-  static String withStandardId(String json) {
-    return json.replaceFirst("([{,]\\s*)\"ID\"(?=\\s*:)", "$1\"Id\"");
-  }
 
   /// Reads the policy of an access key, which has no principals and can name any bucket.
   static Policy parseKeyPolicy(String json) {

@@ -535,8 +535,7 @@ public final class S3Guard implements S3Access {
   }
 
   @Override
-  public BucketAccess.Policy policy(BucketName bucket, String sent) {
-    String json = Policy.withStandardId(sent);
+  public BucketAccess.Policy policy(BucketName bucket, String json) {
     Map<String, Optional<Acl.Grantee>> granteesByName = new TreeMap<>();
     Policy policy =
         Policy.parse(

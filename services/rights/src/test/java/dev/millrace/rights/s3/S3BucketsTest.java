@@ -350,7 +350,7 @@ final class S3BucketsTest extends AbstractS3GuardTest {
     String json = "{\"ID\":\"x\"," + policy("Allow anna GetObject lab/*").substring(1);
     assertThat(s3.policy(LAB, json))
         .isEqualTo(
-            new BucketAccess.Policy(json.replace("ID", "Id"), List.of(Grantee.of(anna)), false));
+            new BucketAccess.Policy(json, List.of(Grantee.of(anna)), false));
     store.bucketPolicy("Allow anna GetObject lab/*");
     store.call(AccountOperations.REMOVE_USER, new Named("anna"));
     store.user("anna");

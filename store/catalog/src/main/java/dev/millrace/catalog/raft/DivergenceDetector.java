@@ -70,12 +70,10 @@ final class DivergenceDetector {
 
   /// Compares the commit history with another master's, and records any contradiction.
   ///
-  /// @return the last term in the other master's history, or empty if that master doesn't respond.
-  ///   The result is 0 if either history is empty, and `Long.MAX_VALUE` if the other master runs an
-  ///   older release, which keeps no history
-  Optional<Long> compare(MasterId other) {
+  /// @return false if that master doesn't respond
+  boolean compare(MasterId other) {
     if (history.runs().isEmpty()) {
-      return Optional.of(0L);
+      return true;
     }
     try {
       List<Run> otherRuns =
@@ -86,13 +84,9 @@ final class DivergenceDetector {
       if (otherRuns.stream().anyMatch(history::contradicts)) {
         markDiverged(other);
       }
-      return Optional.of(otherRuns.isEmpty() ? 0 : otherRuns.getLast().term());
-    } catch (MillraceException e) {
-      // An older release responds to an unknown call with UNAVAILABLE. If the master still responds
-      // to a request for its state, it is reachable and is taken to run such a release.
-      return e.code() == ErrorCode.UNAVAILABLE
-          ? voterOf(other.node()).map(_ -> Long.MAX_VALUE)
-          : Optional.empty();
+      return true;
+    } catch (MillraceException _) {
+      return false;
     }
   }
 

@@ -70,8 +70,7 @@ public final class BandwidthMeter {
         procedures.serve(MEASURE, (_, to) -> measureFromHere(to)));
   }
 
-  /// Measures the link by having one member send data to another. Fails like [Peers#call],
-  /// including for a node that runs release 0.3.
+  /// Measures the link by having one member send data to another. Fails like [Peers#call].
   public Measurement measure(NodeId from, NodeId to) {
     if (from.equals(to)) {
       throw MillraceException.invalid(

@@ -521,17 +521,17 @@ final class MembershipTest {
       messenger.assignGeneration(welcome.generation());
       SecretKey key =
           HeartbeatSessionKey.derive(welcome.secret(), ready.salt(), node.id, welcome.generation());
-      // A delayed HELLO arrives before the READY, which has no key id, as in release 0.5.
-      Hello.EXCHANGE.call(hello, carrier);
-      Ready.EXCHANGE.call(ready, carrier);
-      assertLeaderUses(key, node);
-      assertThatThrownBy(() -> Ready.EXCHANGE.call(ready, carrier))
-          .hasMessageContaining("without a WELCOME");
-      Hello.EXCHANGE.call(hellos.apply(true), carrier);
-      Ready stale =
+      Ready keyed =
           new Ready(
               ready.salt(), 9, 1, "", 6, Lab.USAGE, Lab.EQUIPMENT, HeartbeatSessionKey.id(key));
-      assertThatThrownBy(() -> Ready.EXCHANGE.call(stale, carrier))
+      // A delayed HELLO arrives before the READY.
+      Hello.EXCHANGE.call(hello, carrier);
+      Ready.EXCHANGE.call(keyed, carrier);
+      assertLeaderUses(key, node);
+      assertThatThrownBy(() -> Ready.EXCHANGE.call(keyed, carrier))
+          .hasMessageContaining("without a WELCOME");
+      Hello.EXCHANGE.call(hellos.apply(true), carrier);
+      assertThatThrownBy(() -> Ready.EXCHANGE.call(keyed, carrier))
           .hasMessageContaining("earlier WELCOME");
       assertLeaderUses(key, node);
       await("probes identify the key", () -> receiver.keyId.equals(HeartbeatSessionKey.id(key)));
