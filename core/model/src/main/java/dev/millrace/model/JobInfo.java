@@ -76,12 +76,8 @@ public record JobInfo(
 
   /// Whether the job has failed, and has kept its finished tasks for `retry --failed`.
   public boolean canRetryFailed() {
-    // A job from an earlier release has no `errorInfo`. In that case, check whether its failure
-    // message advises the user to run `millrace retry`.
     return state == JobState.FAILED
-        && errorInfo
-            .map(info -> info.detail(ErrorInfo.RETRY_FAILED).equals(Optional.of("true")))
-            .orElseGet(() -> failure.orElse("").contains("'millrace retry " + id + " --failed'"));
+        && errorInfo.flatMap(info -> info.detail(ErrorInfo.RETRY_FAILED)).equals(Optional.of("true"));
   }
 
   /// The size of the output that the job keeps for a retry. It is absent if the job keeps none.

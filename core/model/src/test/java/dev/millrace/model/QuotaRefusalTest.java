@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 
 final class QuotaRefusalTest {
   @Test
-  void theRefusedChangeIsParsedFromTheMessage() {
+  void theRefusedChangeIsADetail() {
     var quota = new Quota(Optional.of(10L), Optional.of(1L), "", "anna");
     QuotaScope scope = QuotaScope.ofAccount("1");
     for (StorageUse change : List.of(StorageUse.ofVersions(11, 0), StorageUse.ofVersions(0, 2))) {
       Throwable refusal = catchThrowable(() -> quota.require(scope, StorageUse.NONE, change));
-      assertThat(Quota.neededSpace(String.valueOf(refusal.getMessage()))).contains(change);
+      assertThat(Quota.neededSpace(ErrorMessage.of((MillraceException) refusal))).contains(change);
     }
   }
 
@@ -36,15 +36,6 @@ final class QuotaRefusalTest {
     assertThat(Quota.neededSpace(error.reworded("other words"))).contains(change);
     assertThat(Quota.neededSpace(ErrorMessage.of(ErrorCode.PROGRAM_FAILED, error.text())))
         .isEmpty();
-    assertThat(Quota.neededSpace(new ErrorMessage(error.text(), Optional.empty()))).isPresent();
-  }
-
-  @Test
-  void messagesStoredByEarlierReleasesAreParsed() {
-    String prefix = "quota of bucket 'lab': ";
-    assertThat(Quota.neededSpace(prefix + "0 B of 10 B are used, so 11 B more don't fit: delete"))
-        .contains(StorageUse.ofVersions(11, 0));
-    assertThat(Quota.neededSpace(prefix + "0 of 1 files are stored, so 2 more can't be: delete"))
-        .contains(StorageUse.ofVersions(0, 2));
+    assertThat(Quota.neededSpace(new ErrorMessage(error.text(), Optional.empty()))).isEmpty();
   }
 }

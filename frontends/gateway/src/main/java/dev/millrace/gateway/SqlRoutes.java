@@ -208,14 +208,9 @@ final class SqlRoutes {
         .withDetails(job.errorInfo().map(ErrorInfo::details).orElse(Map.of()));
   }
 
-  /// Returns whether a query stopped to ask how to read a file. Failures from earlier releases, or
-  /// from reading a file's header, have no reason code, so they are recognized by the advice in
-  /// their message.
+  /// Returns whether a query stopped to ask how to read a file.
   private static boolean stoppedWithQuestion(JobInfo job) {
-    String reason = job.errorInfo().map(ErrorInfo::reason).orElse("");
-    return reason.isEmpty()
-        ? job.failure().orElse("").contains("--answer ")
-        : reason.equals("question");
+    return job.errorInfo().filter(info -> info.reason().equals("question")).isPresent();
   }
 
   /// Returns headers that contain the notes as an ASCII JSON array. Notes that don't fit are

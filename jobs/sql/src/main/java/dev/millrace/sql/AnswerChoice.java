@@ -17,6 +17,11 @@ public record AnswerChoice(String answer, String meaning) {
       Pattern.compile(
           "(?<![^ ])((?:'[^']*'|\\\\'|[^\\s'(),;]|,(?=\\S))++)(?: \\(([^()']*(?:'.*?')?)\\))?");
 
+  /// Whether a message asks for an answer, even if only with a placeholder such as `header=LINE`.
+  public static boolean isRequestedBy(String message) {
+    return message.contains(ADVICE);
+  }
+
   /// Returns a question without its list of answers.
   public static String withoutChoices(String message) {
     int start = message.lastIndexOf(ADVICE);

@@ -9,8 +9,6 @@ import java.util.regex.Pattern;
 
 /// A position in the text of a query. Lines and columns are numbered from 1.
 public record QueryPosition(int line, int column) {
-  private static final Pattern IN_MESSAGE =
-      Pattern.compile("sql: line ([1-9]\\d{0,5}), column ([1-9]\\d{0,5}): ");
 
   /// Locates an error in the user's query. The engine reports errors with an excerpt of the
   /// statement that it ran, which wraps the user's text in more SQL. This method finds the token of
@@ -57,29 +55,16 @@ public record QueryPosition(int line, int column) {
     return Map.of("line", Integer.toString(line), "column", Integer.toString(column));
   }
 
-  /// Returns the position of the error in a failed query. A failure without a structured reason
-  /// comes from an earlier release, which reported the position only in the message text. In that
-  /// case, the text is parsed.
+  /// Returns the position of the error in a failed query, if its details have one.
   public static Optional<QueryPosition> of(ErrorMessage failure) {
-    if (failure.info().map(ErrorInfo::reason).orElse("").isEmpty()) {
-      return parseFromMessage(failure.text());
-    }
-    ErrorInfo info = failure.info().orElseThrow();
-    return coordinate(info, "line")
-        .flatMap(line -> coordinate(info, "column").map(column -> new QueryPosition(line, column)));
+    return coordinate(failure, "line")
+        .flatMap(line -> coordinate(failure, "column").map(column -> new QueryPosition(line, column)));
   }
 
-  private static Optional<Integer> coordinate(ErrorInfo info, String name) {
-    return info.number(name).filter(it -> it > 0 && it <= Integer.MAX_VALUE).map(Long::intValue);
+  private static Optional<Integer> coordinate(ErrorMessage failure, String name) {
+ return failure.info().flatMap(info -> info.number(name)).filter(it -> it > 0 && it <= Integer.MAX_VALUE).map(Long::intValue);
   }
 
-  private static Optional<QueryPosition> parseFromMessage(String failure) {
-    Matcher place = IN_MESSAGE.matcher(failure);
-    return place.find()
-        ? Optional.of(
-            new QueryPosition(Integer.parseInt(place.group(1)), Integer.parseInt(place.group(2))))
-        : Optional.empty();
-  }
 
   @Override
   public String toString() {

@@ -166,12 +166,18 @@ record RuleDispatcher(
   /// smaller results continue to be processed in the meantime.
   Optional<ErrorMessage> resumeAfterQuota() {
     List<TrackedFile> waiting =
-        trackedFiles.progress().hasFilesWaitingForQuota()
+        trackedFiles.progress().waitingForQuotaCount() > 0
             ? trackedFiles
                 .files(TrackedFile.State.INCOMPLETE)
                 .filter(TrackedFile::isWaitingForQuota)
                 .toList()
             : List.of();
+    if (waiting.size() != trackedFiles.progress().waitingForQuotaCount()) {
+      // Some files were refused before errors had details, so the space that they need is unknown.
+      // They can't be told from files that wait for something else, so plan all of those again.
+      requeueIncomplete(file -> !file.isWaitingForQuota());
+      trackedFiles.commit(trackedFiles.progress().withWaitingForQuotaCount(waiting.size()));
+    }
     Optional<ErrorMessage> summaryQuotaError =
         new SummaryWriter(parts, rule).quotaError(trackedFiles.progress());
     if (waiting.isEmpty() && summaryQuotaError.isEmpty()) {
@@ -282,17 +288,11 @@ record RuleDispatcher(
     }
   }
 
-  /// Requeues the files whose quiet period has ended, and records when the next one ends. A waiting
-  /// file has the state `INCOMPLETE`, which `afterChange` turns into `QUEUED`.
+  /// Requeues the files whose quiet period has ended, and records when the next one ends.
   private void endQuietPeriods() {
     long now = parts.clock().currentMillis();
     if (trackedFiles.progress().quietMillis().filter(end -> end <= now).isPresent()) {
-      trackedFiles
-          .files(TrackedFile.State.INCOMPLETE)
-          .filter(file -> file.quietMillis().filter(end -> end <= now).isPresent())
-          .map(file -> new TrackedFileStore.Transition(file, file.afterChange()))
-          .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
-          .forEach(trackedFiles::apply);
+      requeueIncomplete(file -> file.quietMillis().filter(end -> end <= now).isPresent());
       trackedFiles.commit(
           trackedFiles
               .progress()
@@ -302,6 +302,15 @@ record RuleDispatcher(
                       .flatMap(file -> file.quietMillis().stream())
                       .min(Long::compare)));
     }
+  }
+
+  private void requeueIncomplete(Predicate<TrackedFile> selected) {
+    trackedFiles
+        .files(TrackedFile.State.INCOMPLETE)
+        .filter(selected)
+        .map(file -> new TrackedFileStore.Transition(file, file.afterChange()))
+        .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
+        .forEach(trackedFiles::apply);
   }
 
   /// Requeues the companions of the planned files. A companion is a file that is processed together

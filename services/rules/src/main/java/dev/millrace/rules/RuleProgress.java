@@ -83,11 +83,9 @@ record RuleProgress(
   /// A job to which the rule has assigned files, and whether it has been submitted yet.
   record Batch(JobId job, boolean submitted) {}
 
-  /// Whether a problem is [#OUTAGE]. The records of earlier releases have only its text.
+  /// Whether a problem is [#OUTAGE].
   static boolean isOutage(ErrorMessage problem) {
-    return problem.info().isPresent()
-        ? problem.info().equals(OUTAGE.info())
-        : problem.text().equals(OUTAGE.text());
+    return problem.info().equals(OUTAGE.info());
   }
 
   Optional<ErrorMessage> error() {
@@ -102,8 +100,14 @@ record RuleProgress(
     return scanAfter.isPresent() || !jobs.isEmpty() || count(TrackedFile.State.QUEUED) > 0;
   }
 
-  boolean hasFilesWaitingForQuota() {
-    return counts.getOrDefault(WAITING_FOR_QUOTA, 0L) > 0;
+  long waitingForQuotaCount() {
+    return counts.getOrDefault(WAITING_FOR_QUOTA, 0L);
+  }
+
+  RuleProgress withWaitingForQuotaCount(long count) {
+    Map<String, Long> next = new TreeMap<>(counts);
+    next.put(WAITING_FOR_QUOTA, count);
+    return edit(it -> it.counts = next);
   }
 
   long warningCount() {

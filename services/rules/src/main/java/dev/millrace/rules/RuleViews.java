@@ -79,7 +79,7 @@ record RuleViews(RuleParts parts) {
     boolean working =
         moving
             || progress.busy()
-            || progress.hasFilesWaitingForQuota()
+            || progress.waitingForQuotaCount() > 0
             || quietEndMillis.filter(end -> end <= parts.clock().currentMillis()).isPresent()
             || summaryWriter.isDue(progress)
             || behind

@@ -68,6 +68,11 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
     Optional<ErrorMessage> error() {
       return failure.map(text -> new ErrorMessage(text, errorInfo));
     }
+
+    /// Whether this attempt is still current. One that failed for an unknown cause is repeated.
+    boolean covers(RuleProgress progress) {
+      return outcomes == progress.outcomes() && (failure.isEmpty() || errorInfo.isPresent());
+    }
   }
 
   /// The key is the rule's id.
@@ -89,7 +94,7 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
   }
 
   boolean isDue(RuleProgress progress) {
-    return rule.summarizes() && lastWritten().outcomes() != progress.outcomes();
+    return rule.summarizes() && !lastWritten().covers(progress);
   }
 
   /// Returns the error of the last attempt to write the summary, if it was a quota error and no new

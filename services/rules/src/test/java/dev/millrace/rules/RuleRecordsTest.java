@@ -49,11 +49,11 @@ final class RuleRecordsTest extends AbstractRuleTest {
   }
 
   @Test
-  void anOutageFromAnEarlierReleaseIsRecognizedByItsText() {
+  void anOutageIsRecognizedByItsDetails() {
+    assertThat(RuleProgress.isOutage(RuleProgress.OUTAGE.reworded("other words"))).isTrue();
     assertThat(
             RuleProgress.isOutage(new ErrorMessage(RuleProgress.OUTAGE.text(), Optional.empty())))
-        .isTrue();
-    assertThat(RuleProgress.isOutage(new ErrorMessage("quota", Optional.empty()))).isFalse();
+        .isFalse();
   }
 
   @ParameterizedTest

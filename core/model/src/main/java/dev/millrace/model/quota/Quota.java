@@ -28,41 +28,16 @@ public record Quota(
   private static final String NEEDED_BYTES = "neededBytes";
   private static final String NEEDED_FILES = "neededFiles";
 
-  /// Matches the quota errors of releases 0.5.0 and 0.6.0, which remain in stored jobs and rules.
-  /// Group 1 is the size that didn't fit, as in `so 5 MiB more don't fit` or `so there is no space
-  /// for another 5 MiB`. Group 2 is the number of files, as in `so 3 more can't be added`.
-  private static final Pattern REFUSAL =
-      Pattern.compile(
-          "quota of [^:]+: [^:]+, so (?:(?:there is no space for another )?([\\d.]+ \\w+)(?: more don't fit)?|(\\d+) more can't be(?: added)?): ");
 
-  /// Returns the space that a change needed, if this failure is a quota error from [#require]. It
-  /// uses the error's structured details if they are present, and otherwise parses the message.
+  /// Returns the space that a change needed, if this failure is a quota error from [#require].
   public static Optional<StorageUse> neededSpace(ErrorMessage failure) {
-    if (failure.info().filter(info -> !info.is(ErrorCode.QUOTA_EXCEEDED)).isPresent()) {
-      return Optional.empty();
-    }
-    return failure
-        .info()
+    return failure.info().filter(info -> info.is(ErrorCode.QUOTA_EXCEEDED))
         .flatMap(info ->
             info.number(NEEDED_BYTES)
                 .flatMap(sizeBytes ->
                     info.number(NEEDED_FILES)
                         .map(count -> StorageUse.ofVersions(sizeBytes, count))))
-        .or(() -> neededSpace(failure.text()));
-  }
-
-  /// Parses the message of a quota error from an earlier release, which has no structured details.
-  /// A size of 1 KiB or more is increased by 1%, because the message rounds it to three digits.
-  public static Optional<StorageUse> neededSpace(String message) {
-    Matcher refusal = REFUSAL.matcher(message);
-    if (!refusal.lookingAt()) {
-      return Optional.empty();
-    }
-    long sizeBytes = refusal.group(1) == null ? 0 : ByteUnits.parse(refusal.group(1));
-    return Optional.of(
-        StorageUse.ofVersions(
-            sizeBytes < ByteUnits.KIB ? sizeBytes : sizeBytes + sizeBytes / 100,
-            refusal.group(2) == null ? 0 : Long.parseLong(refusal.group(2))));
+        ;
   }
 
   /// Returns the scope of the account that created the bucket, if there is one.

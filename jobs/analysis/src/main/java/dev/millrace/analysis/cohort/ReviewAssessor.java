@@ -334,10 +334,9 @@ final class ReviewAssessor {
     boolean scored =
         person.flatMap(Report.Person::news2).flatMap(Report.Scores::highest).isPresent();
     // Each warning becomes an obstacle, unless it is only informative or another check covers it.
-    for (String warning : report.warnings()) {
-      String code = code(report, warning);
+    for (Warning warning : warnings(report)) {
       boolean alreadyAccountedFor =
-          switch (code) {
+          switch (warning.code()) {
             case Warning.COUNTED, Warning.INFERRED, Warning.TOO_MANY_CHARTS, Warning.ECG_FIGURES ->
                 true;
             // Most devices export some column for which the analysis has no rules.
@@ -353,7 +352,7 @@ final class ReviewAssessor {
       if (!alreadyAccountedFor) {
         obstacles.add(
             new Ranked<>(
-                WARNING, code.equals(Warning.UNIT_NEEDED) ? warning : withoutRemedy(warning)));
+                WARNING, warning.code().equals(Warning.UNIT_NEEDED) ? warning.text() : withoutRemedy(warning.text())));
       }
     }
     if (Summaries.isOutdated(report)) {
@@ -365,17 +364,13 @@ final class ReviewAssessor {
     }
   }
 
-  /// Returns the code of a warning. Reports from releases up to 0.6.0 have no codes, so the code is
-  /// then inferred from the text.
-  private static String code(Report report, String warning) {
-    return report.warningInfo().stream()
-        .filter(info -> info.text().equals(warning))
-        .map(Warning::code)
-        .findFirst()
-        .orElseGet(() ->
-            report.ecg().filter(ecg -> EcgWarnings.describes(ecg, warning)).isPresent()
-                ? Warning.ECG_FIGURES
-                : Warning.codeFromLegacyText(warning));
+  /// Returns a report's warnings. One that was stored without a code counts as [Warning#OTHER], so
+  /// it is shown and prevents the outcome that nothing stands out.
+  private static List<Warning> warnings(Report report) {
+    List<Warning> all = new ArrayList<>(report.warningInfo());
+    List<String> coded = all.stream().map(Warning::text).toList();
+    report.warnings().stream().filter(text -> !coded.contains(text)).map(Warning::other).forEach(all::add);
+    return all;
   }
 
   /// Reports rejected input rows that have abnormal values (`setAside`) as a data problem. A row

@@ -22,13 +22,6 @@ public final class EcgWarnings {
 
   private EcgWarnings() {}
 
-  /// Whether a warning merely restates the statistics of this ECG. Reports up to release 0.6.0 have
-  /// no warning codes and rely on this text comparison, so if you reword a warning, keep
-  /// recognizing its old text.
-  public static boolean describes(EcgSummary ecg, String warning) {
-    return ecg.quality().isPresent()
-        && (of(ecg, true).contains(warning) || of(ecg, false).contains(warning));
-  }
 
   /// Returns the warnings that follow from an ECG's statistics.
   ///

@@ -25,7 +25,7 @@ public final class Findings {
   private final Set<String> warnings = new LinkedHashSet<>();
 
   /// The same warnings as in `warnings`, with their codes and details.
-  private final List<Warning> warningInfo = new ArrayList<>();
+  private final Set<Warning> warningInfo = new LinkedHashSet<>();
 
   private final Map<String, ChannelCounter> channels = new LinkedHashMap<>();
   private final List<Report.Person> persons = new ArrayList<>();
@@ -91,9 +91,9 @@ public final class Findings {
         warnings.size() < MAX_WARNINGS
             ? warning.printable(MAX_WARNING_CHARS)
             : Warning.other("more warnings are left out");
-    if (warnings.add(shown.text())) {
-      warningInfo.add(shown);
-    }
+    // Shortening can give two warnings the same text, and neither code may be lost.
+    warnings.add(shown.text());
+    warningInfo.add(shown);
   }
 
   /// Returns the counter of a channel, creating it if needed. The report lists channels in the

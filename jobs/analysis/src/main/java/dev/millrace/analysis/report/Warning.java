@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /// A warning about a recording. Some warnings prevent the analysis from concluding that nothing
 /// stands out. Whether a warning does so depends on its `code` and, for some codes, on what else
 /// could be checked. The text can therefore be reworded, and can quote column names, without
-/// changing an outcome. The exception is a text that [#printable] has to shorten or clean up.
+/// changing an outcome.
 ///
 /// @param code one of the constants of this class. A reader treats an unknown code like [#OTHER]
 /// @param text the same text as in [Report#warnings]
@@ -56,33 +56,11 @@ public record Warning(String code, String text, Map<String, String> details) {
     return new Warning(INFERRED, text, Map.of("column", column));
   }
 
-  /// Derives the code of a warning from its text, for the reports of releases up to 0.6.0. These
-  /// are the phrases that those releases wrote, so they must stay when a warning is reworded.
-  public static String codeFromLegacyText(String text) {
-    if (text.contains(" in all, first in line ")) {
-      return COUNTED;
-    }
-    if (text.contains(", by its values")) {
-      return INFERRED;
-    }
-    if (text.equals("only the first 256 channels of all persons have a chart")) {
-      return TOO_MANY_CHARTS;
-    }
-    if (text.startsWith("the template has no rules for ")) {
-      return NO_RULES;
-    }
-    if (text.equals(
-        "NEWS2 has no score where its seven parameters never lie within 15 minutes: see the points in news2.csv")) {
-      return NO_NEWS2_ROUND;
-    }
-    return OTHER;
-  }
 
-  /// Returns this warning as one line of limited length. If that changes the text, the code is
-  /// derived again from the new text. Earlier releases classified the shortened text too, so this
-  /// keeps the outcomes of recordings the same.
+  /// Returns this warning as one line of limited length. If that changes the text, the details
+  /// are dropped, because they repeat parts of it.
   Warning printable(int maxChars) {
     String shown = Text.printable(text, maxChars);
-    return shown.equals(text) ? this : new Warning(codeFromLegacyText(shown), shown);
+    return shown.equals(text) ? this : new Warning(code, shown);
   }
 }

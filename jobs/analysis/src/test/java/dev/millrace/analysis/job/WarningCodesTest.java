@@ -49,14 +49,16 @@ final class WarningCodesTest {
   }
 
   @Test
-  void aReportIsJudgedTheSameWithAndWithoutCodes() {
+  void aWarningWithoutACodeIsNeverJudgedHarmless() {
     Set<String> codes = new HashSet<>();
     for (var column : COLUMNS) {
       for (boolean bad : List.of(false, true)) {
         Report report = recording(column.getKey(), column.getValue(), bad).report();
 
         assertThat(report.warningInfo()).extracting(Warning::text).isEqualTo(report.warnings());
-        assertThat(Summaries.of(withoutCodes(report))).isEqualTo(Summaries.of(report));
+        assertThat(withoutCodes(report).warnings()).isEqualTo(report.warnings());
+        assertThat(outcome(withoutCodes(report)))
+            .isEqualTo(report.warnings().isEmpty() || outcome(report) == Outcome.NEEDS_LOOK ? outcome(report) : Outcome.NOT_JUDGED);
         report.warningInfo().forEach(warning -> codes.add(warning.code()));
       }
     }

@@ -72,9 +72,7 @@ final class QueryRun {
     } catch (UnreadableTableException e) {
       String message = String.valueOf(e.getMessage());
       var failure = new MillraceException(ErrorCode.BAD_INPUT, message, e);
-      throw AnswerChoice.in(message).isEmpty()
-          ? failure
-          : failure.with(ErrorInfo.REASON, "question");
+      throw AnswerChoice.isRequestedBy(message) ? failure.with(ErrorInfo.REASON, "question") : failure;
     } catch (UncheckedIOException e) {
       throw new IOException(e);
     }

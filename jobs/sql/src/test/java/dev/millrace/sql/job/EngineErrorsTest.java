@@ -93,8 +93,7 @@ final class EngineErrorsTest {
           ErrorMessage.of(failure(engine, "select 1,\n  nmae from (select 1 as name)"));
 
       assertThat(QueryPosition.of(error.reworded("other words"))).contains(new QueryPosition(2, 3));
-      assertThat(QueryPosition.of(new ErrorMessage(error.text(), Optional.empty())))
-          .contains(new QueryPosition(2, 3));
+      assertThat(QueryPosition.of(new ErrorMessage(error.text(), Optional.empty()))).isEmpty();
     }
   }
 

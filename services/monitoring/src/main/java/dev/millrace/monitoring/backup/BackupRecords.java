@@ -52,7 +52,6 @@ public final class BackupRecords {
       Optional<ErrorInfo> errorInfo) {
 
     // `damaged` marks its failures with this message prefix and this reason.
-    private static final String BY_READER = "found while reading: ";
     private static final String READER_REASON = "found-while-reading";
 
     /// Creates a target that has no [ErrorInfo].
@@ -105,16 +104,13 @@ public final class BackupRecords {
       return failure.isPresent()
           ? this
           : failed(
-              ErrorMessage.of(ErrorCode.CORRUPT_DATA, BY_READER + why)
+              ErrorMessage.of(ErrorCode.CORRUPT_DATA, "found while reading: " + why)
                   .with(ErrorInfo.REASON, READER_REASON));
     }
 
-    /// Returns whether the failure was recorded by [#damaged]. A record without `errorInfo` shows
-    /// this only by the prefix of its message.
+    /// Returns whether the failure was recorded by [#damaged].
     public boolean failedWhileReading() {
-      return errorInfo
-          .map(info -> info.reason().equals(READER_REASON))
-          .orElseGet(() -> failure.filter(why -> why.startsWith(BY_READER)).isPresent());
+      return errorInfo.filter(info -> info.reason().equals(READER_REASON)).isPresent();
     }
 
     public StoredTarget withFailure(Optional<ErrorMessage> why) {
