@@ -31,7 +31,7 @@ final class DutyListing {
                 Optional.empty(),
                 Optional.empty(),
                 node.unknown(),
- /* overdue= */ Optional.empty()));
+                /* overdue= */ Optional.empty()));
       }
       for (DutyState state : node.states()) {
         duties.add(

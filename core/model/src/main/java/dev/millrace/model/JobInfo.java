@@ -77,7 +77,9 @@ public record JobInfo(
   /// Whether the job has failed, and has kept its finished tasks for `retry --failed`.
   public boolean canRetryFailed() {
     return state == JobState.FAILED
-        && errorInfo.flatMap(info -> info.detail(ErrorInfo.RETRY_FAILED)).equals(Optional.of("true"));
+        && errorInfo
+            .flatMap(info -> info.detail(ErrorInfo.RETRY_FAILED))
+            .equals(Optional.of("true"));
   }
 
   /// The size of the output that the job keeps for a retry. It is absent if the job keeps none.

@@ -57,7 +57,9 @@ public final class JobSources {
         return lookup.apply(catalog, tried);
       } catch (MillraceException e) {
         ObjectRef renamed =
-            e.code().kind() == ErrorCode.Kind.USER ? MoveRecord.present(catalog::query, ref) : tried;
+            e.code().kind() == ErrorCode.Kind.USER
+                ? MoveRecord.present(catalog::query, ref)
+                : tried;
         if (renamed.equals(tried)) {
           throw e;
         }
@@ -65,7 +67,6 @@ public final class JobSources {
       }
     }
   }
-
 
   private static StoredVersion find(Catalog catalog, ObjectRef ref, String what, String remedy) {
     return switch (catalog.query(new CatalogQuery.GetVersion(ref))) {

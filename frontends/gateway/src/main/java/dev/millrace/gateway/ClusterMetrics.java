@@ -97,8 +97,8 @@ final class ClusterMetrics {
   }
 
   /// Publishes the metrics for a cluster that has no quorum. There is then no leader to declare
-  /// nodes lost, so this gateway reports the nodes that don't respond as lost, for the
-  /// alerting rules that watch for lost nodes.
+  /// nodes lost, so this gateway reports the nodes that don't respond as lost, for the alerting
+  /// rules that watch for lost nodes.
   private void publishWithoutQuorum() {
     publish("millrace.quorum", 0);
     publish("millrace.healthy", 0);

@@ -4,8 +4,6 @@ import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.ErrorMessage;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// A position in the text of a query. Lines and columns are numbered from 1.
 public record QueryPosition(int line, int column) {
@@ -58,13 +56,17 @@ public record QueryPosition(int line, int column) {
   /// Returns the position of the error in a failed query, if its details have one.
   public static Optional<QueryPosition> of(ErrorMessage failure) {
     return coordinate(failure, "line")
-        .flatMap(line -> coordinate(failure, "column").map(column -> new QueryPosition(line, column)));
+        .flatMap(
+            line -> coordinate(failure, "column").map(column -> new QueryPosition(line, column)));
   }
 
   private static Optional<Integer> coordinate(ErrorMessage failure, String name) {
- return failure.info().flatMap(info -> info.number(name)).filter(it -> it > 0 && it <= Integer.MAX_VALUE).map(Long::intValue);
+    return failure
+        .info()
+        .flatMap(info -> info.number(name))
+        .filter(it -> it > 0 && it <= Integer.MAX_VALUE)
+        .map(Long::intValue);
   }
-
 
   @Override
   public String toString() {

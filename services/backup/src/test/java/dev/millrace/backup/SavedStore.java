@@ -144,7 +144,6 @@ final class SavedStore implements AutoCloseable {
     clock.advanceMillis(Duration.ofHours(hours).toMillis());
   }
 
-
   /// Returns the key that was replaced.
   BackupKey replaceKey() {
     earlierKeys.add(key);

@@ -217,9 +217,8 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     var _ = parts.guard().jobs(owner, id).submit(request(files, cutoff));
   }
 
-  /// Returns the options for the rule's jobs. They always run in the strictest sandbox. They
-  /// may overwrite only unchanged files that a job produced (`GENERATED`), and never a user's own
-  /// file.
+  /// Returns the options for the rule's jobs. They always run in the strictest sandbox. They may
+  /// overwrite only unchanged files that a job produced (`GENERATED`), and never a user's own file.
   ///
   /// @param cutoff a file that was stored after this sequence number counts as changed
   JobOptions options(Optional<Long> cutoff) {

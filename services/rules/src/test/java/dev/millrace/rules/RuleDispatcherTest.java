@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.RuleOperations;
 import dev.millrace.client.operation.RuleOperations.RuleDetails;
@@ -207,6 +208,26 @@ final class RuleDispatcherTest extends AbstractRuleTest {
     assertThat(settle("copy").rule())
         .extracting(RuleStatus::state, RuleStatus::done)
         .containsExactly(RuleState.IDLE, 2L);
+  }
+
+  @Test
+  void aFileThatWaitsForAnUnknownAmountOfQuotaIsTriedAgain() {
+    put("in/large", "x".repeat(1000));
+    limit(Optional.of(1500L), Optional.empty());
+    settle("copy");
+    // Release 0.6 stored only the message of the refusal.
+    TrackedFileStore files = trackedFiles("copy");
+    TrackedFile waiting = files.files(TrackedFile.State.INCOMPLETE).findAny().orElseThrow();
+    var message = new ErrorMessage(waiting.reason(), Optional.empty());
+    files.apply(
+        List.of(new TrackedFileStore.Transition(waiting, waiting.waitingForQuota(message))));
+    files.commit(files.progress().withWaitingForQuotaCount(1));
+
+    limit(Optional.of(2002L), Optional.empty());
+
+    assertThat(settle("copy").rule())
+        .extracting(RuleStatus::state, RuleStatus::done)
+        .containsExactly(RuleState.IDLE, 1L);
   }
 
   @Test

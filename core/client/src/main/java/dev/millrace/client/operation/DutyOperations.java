@@ -41,8 +41,7 @@ public final class DutyOperations {
       Optional<Long> lastSuccessMillis,
       Optional<Long> failures,
       Optional<String> lastError,
-      Optional<Boolean> overdue) {
-  }
+      Optional<Boolean> overdue) {}
 
   public record DutyList(List<DutyStatus> duties) {}
 

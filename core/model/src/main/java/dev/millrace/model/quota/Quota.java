@@ -6,8 +6,6 @@ import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// The storage limits of a bucket or an account. The bucket or account to which a quota applies is
 /// its *scope*.
@@ -28,16 +26,16 @@ public record Quota(
   private static final String NEEDED_BYTES = "neededBytes";
   private static final String NEEDED_FILES = "neededFiles";
 
-
   /// Returns the space that a change needed, if this failure is a quota error from [#require].
   public static Optional<StorageUse> neededSpace(ErrorMessage failure) {
-    return failure.info().filter(info -> info.is(ErrorCode.QUOTA_EXCEEDED))
+    return failure
+        .info()
+        .filter(info -> info.is(ErrorCode.QUOTA_EXCEEDED))
         .flatMap(info ->
             info.number(NEEDED_BYTES)
                 .flatMap(sizeBytes ->
                     info.number(NEEDED_FILES)
-                        .map(count -> StorageUse.ofVersions(sizeBytes, count))))
-        ;
+                        .map(count -> StorageUse.ofVersions(sizeBytes, count))));
   }
 
   /// Returns the scope of the account that created the bucket, if there is one.

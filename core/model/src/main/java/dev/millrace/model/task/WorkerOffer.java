@@ -101,7 +101,6 @@ public record WorkerOffer(
                 .isPresent());
   }
 
-
   public WorkerOffer hostedBy(NodeId member) {
     return new WorkerOffer(
         node,

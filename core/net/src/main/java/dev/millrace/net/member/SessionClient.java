@@ -289,8 +289,7 @@ final class SessionClient implements Registration {
         sessions.remove(sender.id());
         port.changed().signal();
       }
-      dropSessionIf(
-          sender.id(), session -> !session.keyId().equals(probe.keyId()));
+      dropSessionIf(sender.id(), session -> !session.keyId().equals(probe.keyId()));
       subscribeIfSilent(sender, probe.publisherPort());
     }
   }

@@ -11,7 +11,6 @@ import dev.millrace.wire.keys.TaskKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The keys of this node's recent sessions with the masters. The leader encrypts each job's keys
 /// with a worker's session key, and a `SessionCipher` is the cipher for one such session key. The
@@ -27,7 +26,6 @@ public final class SessionKeyRing {
   /// The keys, with the most recently added or used first. The list is replaced, never modified.
   @GuardedBy("this")
   private List<Entry> entries = List.of();
-
 
   /// Adds the key of a new session.
   public synchronized void add(NodeId master, SessionCipher cipher) {

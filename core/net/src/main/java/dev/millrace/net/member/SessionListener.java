@@ -257,8 +257,7 @@ public final class SessionListener {
         HeartbeatSessionKey.derive(handshake.secret(), ready.salt(), node, handshake.generation());
     Bytes keyId = HeartbeatSessionKey.id(key);
     synchronized (this) {
-      if (!keyId.equals(ready.keyId())
-          || !handshakes.remove(node, handshake)) {
+      if (!keyId.equals(ready.keyId()) || !handshakes.remove(node, handshake)) {
         throw new MillraceException(
             ErrorCode.NO_SUCH_SESSION,
             "node " + node.brief() + ": READY belongs to an earlier WELCOME: send HELLO again");

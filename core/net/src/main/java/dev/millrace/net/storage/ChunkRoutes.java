@@ -2,7 +2,6 @@ package dev.millrace.net.storage;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
-import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
@@ -115,8 +114,7 @@ public final class ChunkRoutes implements HttpHandler {
     this.keyCache = new TokenKeyCache(view, peers);
     this.guard = new ChunkGuard(keyCache, view::leaderMillis);
     this.replayFilter =
-        new ReplayFilter(
-            ReplayFilter.MAX_NONCES, ReplayFilter.MAX_TOKENS, view::leaderMillis);
+        new ReplayFilter(ReplayFilter.MAX_NONCES, ReplayFilter.MAX_TOKENS, view::leaderMillis);
     this.streams = new ChunkStreams(this.chunks, others, peers, admission);
   }
 
@@ -133,9 +131,7 @@ public final class ChunkRoutes implements HttpHandler {
     // doesn't know which nonces were used with the token, as after a restart.
     ReplayFilter.Verdict verdict =
         token.matchesNodeRun(view.generation())
-            ? replayFilter.checkAndRemember(
-                token.untilMillis(),
-                request.requestSummary.nonce())
+            ? replayFilter.checkAndRemember(token.untilMillis(), request.requestSummary.nonce())
             : ReplayFilter.Verdict.RETIRED;
     if (verdict != ReplayFilter.Verdict.FIRST) {
       request.refuse(

@@ -15,7 +15,6 @@ final class ProgressReports {
 
   private final Exchange exchange;
 
-
   private long lastNanos = Clock.system().nanoTime();
 
   ProgressReports(Exchange exchange) {

@@ -2,8 +2,6 @@ package dev.millrace.net.storage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Check;
-import dev.millrace.base.Clock;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -11,7 +9,6 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /// Rejects replayed chunk requests to a storage node by remembering their nonces, in bounded
@@ -19,8 +16,7 @@ import java.util.function.LongSupplier;
 /// Thread-safe.
 ///
 /// A nonce is forgotten only by *retiring* its token, which is rejected from then on. The client
-/// then asks a master for a new token, as it does after an expiry. Tokens are retired in two
-/// cases:
+/// then asks a master for a new token, as it does after an expiry. Tokens are retired in two cases:
 ///
 /// - If there are too many nonces, the expired tokens are retired. If that isn't enough, so is the
 ///   token with the most nonces.
@@ -63,7 +59,6 @@ final class ReplayFilter {
   /// Tokens that expire at this time or earlier are retired, and need no entry in `nonces`.
   @GuardedBy("this")
   private long retiredThroughMillis = Long.MIN_VALUE;
-
 
   /// @param leaderMillis this node's estimate of the leader's time, by which tokens expire
   ReplayFilter(int maxNonces, int maxTokens, LongSupplier leaderMillis) {

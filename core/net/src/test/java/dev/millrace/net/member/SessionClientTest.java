@@ -1,14 +1,12 @@
 package dev.millrace.net.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ClusterId;
-import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Addresses;
 import dev.millrace.model.cluster.ClusterMap;

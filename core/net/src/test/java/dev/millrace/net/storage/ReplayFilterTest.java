@@ -100,9 +100,7 @@ final class ReplayFilterTest {
         assertThat(seen.checkAndRemember(held[caller], nonce)).isEqualTo(FIRST);
       }
       passed.add(new Request(held[caller], nonce));
-      assertThat(passed)
-          .noneMatch(
-              old -> seen.checkAndRemember(old.token(), old.nonce()) == FIRST);
+      assertThat(passed).noneMatch(old -> seen.checkAndRemember(old.token(), old.nonce()) == FIRST);
       assertThat(seen.size()).isLessThanOrEqualTo(NONCES + TOKENS);
     }
   }

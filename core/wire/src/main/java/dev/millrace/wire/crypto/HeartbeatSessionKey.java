@@ -25,7 +25,6 @@ public final class HeartbeatSessionKey {
         Primitives.hkdf(key.getEncoded(), PURPOSE, ID_PURPOSE, Primitives.KEY_BYTES));
   }
 
-
   /// Derives the key as the HKDF-SHA256 of the master's secret and the node's salt. The HKDF info
   /// is `millrace session v1`, the node's id, and its generation (the number of its current start)
   /// as 4 big-endian bytes.

@@ -105,8 +105,7 @@ public final class ChangePreview {
   /// Whether the user has confirmed every line of these sections.
   public boolean hasConfirmedAll(List<Section> sections) {
     Set<String> shown = Set.copyOf(List.of(form.text("shown").split(" ", -1)));
-    return isConfirmed()
-        && sections.stream().flatMap(Section::hashes).allMatch(shown::contains);
+    return isConfirmed() && sections.stream().flatMap(Section::hashes).allMatch(shown::contains);
   }
 
   /// Returns `others` plus the hidden fields of a dialog that shows these sections.

@@ -1,6 +1,5 @@
 package dev.millrace.analysis.cohort;
 
-import dev.millrace.analysis.ecg.EcgWarnings;
 import dev.millrace.analysis.report.EcgSummary;
 import dev.millrace.analysis.report.RecordingClock;
 import dev.millrace.analysis.report.Report;
@@ -352,7 +351,10 @@ final class ReviewAssessor {
       if (!alreadyAccountedFor) {
         obstacles.add(
             new Ranked<>(
-                WARNING, warning.code().equals(Warning.UNIT_NEEDED) ? warning.text() : withoutRemedy(warning.text())));
+                WARNING,
+                warning.code().equals(Warning.UNIT_NEEDED)
+                    ? warning.text()
+                    : withoutRemedy(warning.text())));
       }
     }
     if (Summaries.isOutdated(report)) {
@@ -369,7 +371,10 @@ final class ReviewAssessor {
   private static List<Warning> warnings(Report report) {
     List<Warning> all = new ArrayList<>(report.warningInfo());
     List<String> coded = all.stream().map(Warning::text).toList();
-    report.warnings().stream().filter(text -> !coded.contains(text)).map(Warning::other).forEach(all::add);
+    report.warnings().stream()
+        .filter(text -> !coded.contains(text))
+        .map(Warning::other)
+        .forEach(all::add);
     return all;
   }
 

@@ -22,7 +22,6 @@ public final class EcgWarnings {
 
   private EcgWarnings() {}
 
-
   /// Returns the warnings that follow from an ECG's statistics.
   ///
   /// @param mostlyRegular whether most of the rhythm is regular, in which case irregular and paced

@@ -56,9 +56,8 @@ public record Warning(String code, String text, Map<String, String> details) {
     return new Warning(INFERRED, text, Map.of("column", column));
   }
 
-
-  /// Returns this warning as one line of limited length. If that changes the text, the details
-  /// are dropped, because they repeat parts of it.
+  /// Returns this warning as one line of limited length. If that changes the text, the details are
+  /// dropped, because they repeat parts of it.
   Warning printable(int maxChars) {
     String shown = Text.printable(text, maxChars);
     return shown.equals(text) ? this : new Warning(code, shown);

@@ -58,7 +58,10 @@ final class WarningCodesTest {
         assertThat(report.warningInfo()).extracting(Warning::text).isEqualTo(report.warnings());
         assertThat(withoutCodes(report).warnings()).isEqualTo(report.warnings());
         assertThat(outcome(withoutCodes(report)))
-            .isEqualTo(report.warnings().isEmpty() || outcome(report) == Outcome.NEEDS_LOOK ? outcome(report) : Outcome.NOT_JUDGED);
+            .isEqualTo(
+                report.warnings().isEmpty() || outcome(report) == Outcome.NEEDS_LOOK
+                    ? outcome(report)
+                    : Outcome.NOT_JUDGED);
         report.warningInfo().forEach(warning -> codes.add(warning.code()));
       }
     }

@@ -72,7 +72,9 @@ final class QueryRun {
     } catch (UnreadableTableException e) {
       String message = String.valueOf(e.getMessage());
       var failure = new MillraceException(ErrorCode.BAD_INPUT, message, e);
-      throw AnswerChoice.isRequestedBy(message) ? failure.with(ErrorInfo.REASON, "question") : failure;
+      throw AnswerChoice.isRequestedBy(message)
+          ? failure.with(ErrorInfo.REASON, "question")
+          : failure;
     } catch (UncheckedIOException e) {
       throw new IOException(e);
     }

@@ -178,7 +178,6 @@ public final class Repository {
     return changing;
   }
 
-
   void write(String file, byte[] plain) {
     byte[] encrypted = key.encrypt(file, plain);
     int payloadBytes = HEADER.length + encrypted.length;
@@ -195,8 +194,7 @@ public final class Repository {
   /// never leaves only a second copy, which would look as if the first had been lost.
   void store(String file, byte[] bytes, int length, boolean hasSecondCopy) {
     Check.that(length < MAX_FILE_BYTES, "backup file of %d bytes", length);
-    for (String name :
-        hasSecondCopy ? List.of(file, secondCopyName(file)) : List.of(file)) {
+    for (String name : hasSecondCopy ? List.of(file, secondCopyName(file)) : List.of(file)) {
       target.write(name, bytes, length);
       writtenBytes.addAndGet(length);
     }

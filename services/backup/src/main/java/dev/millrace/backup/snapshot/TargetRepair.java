@@ -108,8 +108,7 @@ public final class TargetRepair {
             String file = Pack.file(pack.id());
             boolean hasCopy = index.packs().isStoredTwice(pack.id());
             boolean storeTwice =
-                hasCopy
-                    || pack.blobs().stream().map(Pack.Blob::id).anyMatch(index::isCatalogBlob);
+                hasCopy || pack.blobs().stream().map(Pack.Blob::id).anyMatch(index::isCatalogBlob);
             Integrity found = repository.integrity(file);
             boolean needsRewrite =
                 storeTwice != hasCopy

@@ -373,7 +373,7 @@ public final class Moves {
     var one =
         new Request(
             List.of(rename),
- request.merge(),
+            request.merge(),
             /* onConflict= */ Optional.empty(),
             /* leaveRights= */ false,
             /* joinHistories= */ true);

@@ -153,7 +153,8 @@ final class MoveStepsTest extends AbstractFilesStoreTest {
     put("lab/a/more");
     assertFails(INVALID_ARGUMENT, () -> call.apply(Optional.empty()));
     before(MoveStepsTest::movesKeys, () -> put("lab/b/more"));
-    assertThat(assertFails(INPUT_CHANGED, () -> call.apply(Optional.of("a/key-of-release-0.3"))))
+    var merge = new MoveOperations.Move(LAB, "a/", LAB, "b/", true, Optional.empty());
+    assertThat(assertFails(INPUT_CHANGED, () -> store.call(MoveOperations.MOVE, merge)))
         .contains("has taken its new name");
   }
 

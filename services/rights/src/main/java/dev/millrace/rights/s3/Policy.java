@@ -208,7 +208,6 @@ record Policy(List<Statement> statements) {
                 text -> resource(bucket, text)));
   }
 
-
   /// Reads the policy of an access key, which has no principals and can name any bucket.
   static Policy parseKeyPolicy(String json) {
     if (json.length() > MAX_KEY_POLICY_CHARS) {

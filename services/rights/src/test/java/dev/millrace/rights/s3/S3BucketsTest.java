@@ -349,8 +349,7 @@ final class S3BucketsTest extends AbstractS3GuardTest {
     Caller anna = store.user("anna");
     String json = "{\"ID\":\"x\"," + policy("Allow anna GetObject lab/*").substring(1);
     assertThat(s3.policy(LAB, json))
-        .isEqualTo(
-            new BucketAccess.Policy(json, List.of(Grantee.of(anna)), false));
+        .isEqualTo(new BucketAccess.Policy(json, List.of(Grantee.of(anna)), false));
     store.bucketPolicy("Allow anna GetObject lab/*");
     store.call(AccountOperations.REMOVE_USER, new Named("anna"));
     store.user("anna");

@@ -1,6 +1,5 @@
 package dev.millrace.catalog.raft;
 
-import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.NodeId;
@@ -70,10 +69,11 @@ final class DivergenceDetector {
 
   /// Compares the commit history with another master's, and records any contradiction.
   ///
-  /// @return false if that master doesn't respond
-  boolean compare(MasterId other) {
+  /// @return the last term in the other master's history, or empty if that master doesn't respond.
+  ///   The result is 0 if either history is empty
+  Optional<Long> compare(MasterId other) {
     if (history.runs().isEmpty()) {
-      return true;
+      return Optional.of(0L);
     }
     try {
       List<Run> otherRuns =
@@ -84,9 +84,9 @@ final class DivergenceDetector {
       if (otherRuns.stream().anyMatch(history::contradicts)) {
         markDiverged(other);
       }
-      return true;
+      return Optional.of(otherRuns.isEmpty() ? 0 : otherRuns.getLast().term());
     } catch (MillraceException _) {
-      return false;
+      return Optional.empty();
     }
   }
 

@@ -172,10 +172,10 @@ final class RaftInterceptor implements ServerInterceptor {
           case RaftProtos.AppendEntriesRequestProto append -> checkAppend(sender, append);
           // A checkpoint doesn't show which entries it includes. When the first piece of a transfer
           // arrives, ask the sender for its commit history and compare it with this master's. The
-          // result is false if the sender doesn't respond. A conflict marks it as diverged.
+          // result is empty if the sender doesn't respond. A conflict marks it as diverged.
           case RaftProtos.InstallSnapshotRequestProto piece ->
               piece.getSnapshotChunk().getRequestIndex() > 0
-                  || divergence.compare(sender);
+                  || divergence.compare(sender).isPresent();
           default -> true;
         };
     return checked && !divergence.isDiverged(sender);
