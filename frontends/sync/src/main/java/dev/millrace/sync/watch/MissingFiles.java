@@ -2,6 +2,7 @@ package dev.millrace.sync.watch;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
 import dev.millrace.local.Drives;
 import dev.millrace.local.LocalErrors;
 import dev.millrace.local.PathNames;
@@ -57,6 +58,8 @@ public final class MissingFiles {
   /// The content of `heldFile`.
   private List<String> savedHeld;
 
+  private boolean foreignFilesAnnounced;
+
   MissingFiles(WatchOptions options, WatchedFiles files, UploadHistory history) {
     this.options = options;
     this.source = options.source();
@@ -107,7 +110,7 @@ public final class MissingFiles {
     }
   }
 
-  /// Deletes the stored files that don't exist locally, or holds them.
+  /// Deletes the watcher's own uploads that no longer exist locally, or holds them.
   void delete(Connection store, Consumer<String> notices) {
     var extras = new ExtraFiles(store.files(), options.target(), store.stop(), notices);
     List<Content> present = new ArrayList<>();
@@ -117,7 +120,8 @@ public final class MissingFiles {
         source.filter(),
         listed -> present.add(new Content(listed)),
         listed -> storedOnly.put(options.target().path(listed), listed));
-    // A file that has no stored copy needs no hold.
+    leaveOutForeignFiles(storedOnly, notices);
+    // A file whose upload isn't stored needs no hold.
     files.inPhase(Phase.Held.class).keySet().stream()
         .filter(path -> !storedOnly.containsKey(path))
         .forEach(path -> files.apply(path, FileEvent.Plain.CONFIRM));
@@ -141,6 +145,25 @@ public final class MissingFiles {
         .keySet()
         .forEach(path -> files.apply(path, FileEvent.Plain.KEEP));
     files.clearDepartures();
+  }
+
+  /// Removes from a map the files that the watcher has no record of uploading. Someone else has
+  /// stored or replaced them, so their absence from the folder doesn't mean that they were deleted.
+  private void leaveOutForeignFiles(Map<String, Listed> storedOnly, Consumer<String> notices) {
+    List<String> foreign =
+        storedOnly.entrySet().stream()
+            .filter(it ->
+                files.get(it.getKey()).upload().filter(own -> own.matches(it.getValue())).isEmpty())
+            .map(Map.Entry::getKey)
+            .sorted()
+            .toList();
+    foreign.forEach(storedOnly::remove);
+    if (!foreign.isEmpty() && !foreignFilesAnnounced) {
+      foreignFilesAnnounced = true;
+      notices.accept(
+          "--delete keeps the stored files that this watcher didn't upload, such as "
+              + Text.printable(foreign.getFirst()));
+    }
   }
 
   private void delete(ExtraFiles extras, Listed stored, Connection store) {

@@ -80,14 +80,36 @@ final class WatchDeletionTest {
   }
 
   @Test
-  void aNewWatcherWaitsForTheSettleTimeAndKeepsEverythingForAnEmptyFolder() throws IOException {
-    watch.store.put("extra", "1");
+  void aRestartedWatcherWaitsForTheSettleTimeAndKeepsEverythingForAnEmptyFolder()
+      throws IOException {
+    watch.writeAll("extra", "old");
+    watch.steps(3);
+    watch.remove("old");
+    watch.restart();
     watch.steps(2);
-    assertThat(watch.problems()).isEmpty();
-    watch.steps(1);
-
+    assertThat(watch.stored()).containsExactly("extra", "old");
+    watch.steps(2);
+    watch.remove("extra");
+    watch.restart();
+    watch.steps(4);
     assertThat(watch.stored()).containsExactly("extra");
     assertThat(watch.problems()).singleElement().asString().contains("including extra");
+  }
+
+  @Test
+  void whatOthersHaveStoredOrReplacedIsKept() throws IOException {
+    watch.writeAll("kept1", "kept2", "kept3", "kept4", "own", "replaced");
+    watch.steps(3);
+    watch.store.put("copy/a.fq", "a colleague's");
+    watch.store.put("replaced", "a colleague's");
+    watch.remove("own", "replaced");
+    watch.steps(5);
+    watch.restart();
+    watch.steps(5);
+    assertThat(watch.stored())
+        .containsExactly("copy/a.fq", "kept1", "kept2", "kept3", "kept4", "replaced");
+    assertThat(watch.problems()).isEmpty();
+    assertThat(watch.err()).contains("didn't upload", "copy/a.fq");
   }
 
   @Test
@@ -124,12 +146,14 @@ final class WatchDeletionTest {
 
   @Test
   void aConfirmationCoversOnlyTheFilesThatWereListed() throws IOException {
-    watch.writeAll("a");
+    watch.maxDelete = Optional.of(0);
+    watch.restart();
+    watch.writeAll("a", "b");
     watch.steps(3);
     watch.remove("a");
     watch.steps(4);
     watch.confirmMissing();
-    watch.store.put("b", "a colleague's");
+    watch.remove("b");
     watch.restart();
     watch.steps(4);
     assertThat(watch.stored()).containsExactly("b");

@@ -138,8 +138,9 @@ final class WatchStatusTest {
     assertThat(watch.problems()).singleElement().asString().contains("won't remember them");
 
     watch.restartWith(Deletion.MISSING);
-    watch.remove("b");
     watch.steps(3);
+    watch.remove("b");
+    watch.steps(4);
     assertThat(watch.problems()).anyMatch(it -> it.contains("their list can't be saved"));
   }
 
