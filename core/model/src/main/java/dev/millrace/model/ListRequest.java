@@ -3,6 +3,8 @@ package dev.millrace.model;
 import dev.millrace.base.Check;
 import dev.millrace.base.Limits;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Selects the part of a bucket to list. Listings are in the order of the keys' UTF-8 bytes.
 ///
@@ -43,5 +45,14 @@ public record ListRequest(
 
   public ListRequest limitedTo(int most) {
     return new ListRequest(bucket, prefix, delimiter, allVersions, after, most);
+  }
+
+  /// Returns this page and all later ones. The first is fetched at once, and the others on demand.
+  public Stream<ListPage> pages(Function<ListRequest, ListPage> list) {
+    return Stream.iterate(
+            Optional.of(list.apply(this)),
+            Optional::isPresent,
+            page -> page.flatMap(ListPage::next).map(this::from).map(list))
+        .flatMap(Optional::stream);
   }
 }

@@ -15,6 +15,7 @@ import dev.millrace.model.FileAttributes;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -148,13 +149,11 @@ public final class JournalingFiles implements Files {
   /// The new versions come in the order of their keys, so a listing gives their sources.
   @Override
   public List<VersionId> moveFolder(BucketName bucket, String from, String to) {
-    List<VersionId> sources = new ArrayList<>();
-    ListRequest first = ListRequest.all(bucket, from);
-    for (Optional<ListRequest> next = Optional.of(first); next.isPresent(); ) {
-      ListPage page = files().list(next.get());
-      page.entries().forEach(entry -> sources.add(entry.version()));
-      next = page.next().map(first::from);
-    }
+    List<VersionId> sources =
+        ListRequest.all(bucket, from)
+            .pages(this::list)
+            .flatMap(page -> page.entries().stream().map(Listed::version))
+            .toList();
     List<VersionId> moved = files().moveFolder(bucket, from, to);
     if (moved.size() == sources.size()) {
       for (int i = 0; i < moved.size(); i++) {

@@ -38,7 +38,7 @@ final class RunnerDriver implements Driver.Reads, Driver.Writes {
         new InboxRunner.Host() {
           @Override
           public void launch(Attempt attempt) {
-            RunnerLab.carryOut(trial.api(), attempt, _ -> RunState.SUCCEEDED)
+            RunnerLab.carryOut(trial.api(), attempt, () -> {}, _ -> RunState.SUCCEEDED)
                 .ifPresent(problems::add);
           }
 

@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.client.access.Right;
-import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.client.operation.QuotaOperations;
 import dev.millrace.client.operation.RunnerOperations;
 import dev.millrace.client.operation.RunnerOperations.RunnerSetup;
@@ -66,14 +65,6 @@ final class InboxRunnerTest {
     lab.close();
   }
 
-  private void move(String from, String to) {
-    var request = MoveOperations.Request.of(lab.scope(from), lab.scope(to));
-    var progress = lab.node.call(MoveOperations.START, request);
-    while (!progress.done()) {
-      progress = lab.node.call(MoveOperations.ADVANCE, new MoveOperations.MoveId(progress.id()));
-    }
-  }
-
   private List<DeleteMarker> delete(String folder) {
     lab.pass(Duration.ofSeconds(1));
     return lab.list(lab.scope(folder)).stream()
@@ -111,7 +102,7 @@ final class InboxRunnerTest {
     assertThat(lab.states()).containsOnly(SUCCEEDED);
     assertThat(lab.started.getLast().folder().path()).matches("qc/ant_1-\\p{XDigit}{8}/");
     assertThat(lab.list(lab.started.getLast().folder()))
-        .containsExactly("input/done", "input/nextflow.config");
+        .containsExactly(".input-copies", "input/done", "input/nextflow.config");
     assertThat(lastRun().submission().flatMap(Submission::submitter)).contains("anna");
   }
 
@@ -135,10 +126,10 @@ final class InboxRunnerTest {
   @Test
   void aFolderThatIsMovedInPieceByPieceWaitsForTheLastPiece() {
     lab.put("mine/run1/a.fq", "mine/run1/b.fq", "mine/run1/done");
-    move("mine/run1/a.fq", "runs/run1/a.fq");
-    move("mine/run1/done", "runs/run1/done");
+    lab.move("mine/run1/a.fq", "runs/run1/a.fq");
+    lab.move("mine/run1/done", "runs/run1/done");
     runner.step(lab.as("robot"));
-    move("mine/run1/b.fq", "runs/run1/b.fq");
+    lab.move("mine/run1/b.fq", "runs/run1/b.fq");
     lab.pass(RunnerLab.SETTLE);
     assertThat(runner.step(lab.as("robot"))).isFalse();
 
@@ -186,8 +177,7 @@ final class InboxRunnerTest {
 
     lab.work(runner);
 
-    assertThat(lab.list(lab.started.getFirst().folder()))
-        .containsExactly("input/a.fq", "input/done", "input/lane/b.fq");
+    assertThat(lab.input()).containsExactly("a.fq", "done", "lane/b.fq");
   }
 
   @Test
@@ -195,7 +185,7 @@ final class InboxRunnerTest {
     lab.deliver("run1");
     lab.engine =
         _ -> {
-          move("runs/run1/", "runs/renamed/");
+          lab.move("runs/run1/", "runs/renamed/");
           lab.put("runs/renamed/late.fq");
           return SUCCEEDED;
         };
@@ -224,28 +214,11 @@ final class InboxRunnerTest {
   }
 
   @Test
-  void aResumedRunHasNoCopiesOfFilesThatWereRenamedOrExcluded() {
-    lab.deliver("run1");
-    lab.engine = _ -> FAILED;
-    lab.work(runner);
-    move("runs/run1/a.fq", "runs/run1/renamed.fq");
-    lab.exclude = List.of("lane/");
-    runner = lab.start("pc");
-
-    resume("anna", lastRun());
-    lab.work(runner);
-
-    assertThat(lab.started).hasSize(2);
-    assertThat(lab.list(lab.started.getLast().folder()))
-        .containsExactly("input/done", "input/renamed.fq");
-  }
-
-  @Test
   void archivingTheInputDuringTheRunDoesNotFailIt() {
     lab.deliver("run1");
     lab.engine =
         _ -> {
-          move("runs/run1/", "mine/run1/");
+          lab.move("runs/run1/", "mine/run1/");
           return SUCCEEDED;
         };
 
@@ -259,7 +232,7 @@ final class InboxRunnerTest {
     lab.deliver("run1");
     lab.work(runner);
 
-    move("runs/run1/", "runs/renamed/");
+    lab.move("runs/run1/", "runs/renamed/");
     List<DeleteMarker> trash = delete("runs/renamed/");
     lab.work(runner);
     trash.forEach(
@@ -312,16 +285,35 @@ final class InboxRunnerTest {
   }
 
   @Test
-  void aRunThatARestoreHasLostIsRepeated() {
+  void aPlainMoveStoresTheMarkerAgainAndSoStartsANewRun() {
     lab.deliver("run1");
     lab.work(runner);
-    Attempt lost = lab.started.getFirst();
 
-    delete(lost.folder().path());
-    lab.node.files().delete(lab.bucket, new ObjectKey("qc/.started/" + lost.claim().marker()));
+    lab.pass(Duration.ofSeconds(1));
+    for (String name : lab.list(lab.scope("runs/run1/"))) {
+      ObjectInfo file = lab.node.files().stat(Lab.ref(lab.bucket + "/runs/run1/" + name));
+      lab.as("anna").files().move(file.ref(), lab.bucket, new ObjectKey("runs/moved/" + name));
+    }
     lab.work(runner);
 
-    assertThat(lab.started).map(Attempt::folder).containsExactly(lost.folder(), lost.folder());
+    assertThat(lab.runs()).map(Run::name).containsExactly("qc: run1", "qc: moved");
+    assertThat(lab.states()).containsOnly(SUCCEEDED);
+    assertThat(lab.input()).containsExactly("a.fq", "done", "lane/b.fq");
+  }
+
+  @Test
+  void aPlainMoveThatStoresTheMarkerEarlyWaitsForANewOne() {
+    lab.deliver("run1");
+
+    for (String name : List.of("a.fq", "done", "lane/b.fq")) {
+      lab.pass(Duration.ofSeconds(1));
+      ObjectInfo file = lab.node.files().stat(Lab.ref(lab.bucket + "/runs/run1/" + name));
+      lab.as("anna").files().move(file.ref(), lab.bucket, new ObjectKey("runs/moved/" + name));
+    }
+    lab.work(runner);
+
+    assertThat(lab.runs()).isEmpty();
+    assertThat(runner.status().problems()).singleElement().asString().contains("marker again");
   }
 
   @ParameterizedTest
@@ -359,7 +351,7 @@ final class InboxRunnerTest {
     killDuringARun();
     ObjectRef copy = Lab.ref(lab.started.getFirst().folder() + "input/a.fq");
     ObjectInfo before = lab.node.files().stat(copy);
-    move("runs/run1/", "runs/renamed/");
+    lab.move("runs/run1/", "runs/renamed/");
 
     lab.work(lab.start("pc"));
 
@@ -383,6 +375,30 @@ final class InboxRunnerTest {
     lab.work(other);
     lab.work(lab.start("pc"));
 
+    assertThat(lab.states()).containsExactly(INTERRUPTED, SUCCEEDED);
+  }
+
+  @Test
+  void aMachineThatTakesOverUsesTheSameFolderAndKeepsTheFirstOneOut() {
+    killDuringARun();
+    Attempt lost = lab.started.getFirst();
+    Lab.put(lab.as("robot"), lost.folder() + "input/a.fq.idx", "index");
+    InboxRunner other = lab.start("other");
+    lab.pass(Duration.ofHours(1));
+    resume("anna", lastRun());
+    lab.work(other);
+    lab.pass(InboxRunner.TAKEOVER_DELAY);
+    lab.engine =
+        _ -> {
+          lab.work(lab.start("pc"));
+          return SUCCEEDED;
+        };
+
+    lab.work(other);
+
+    assertThat(lab.started).map(it -> it.claim().receipt().runner()).containsExactly("pc", "other");
+    assertThat(lab.started).map(Attempt::folder).containsOnly(lost.folder());
+    assertThat(lab.input()).containsExactly("a.fq", "a.fq.idx", "done", "lane/b.fq");
     assertThat(lab.states()).containsExactly(INTERRUPTED, SUCCEEDED);
   }
 
@@ -504,8 +520,7 @@ final class InboxRunnerTest {
 
     lab.console.erase(lab.bucket, "runs/run1/a.fq");
 
-    assertThat(lab.list(lab.started.getFirst().folder()))
-        .containsExactly("input/done", "input/lane/b.fq");
+    assertThat(lab.input()).containsExactly("done", "lane/b.fq");
   }
 
   @Test

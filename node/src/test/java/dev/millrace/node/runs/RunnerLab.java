@@ -11,6 +11,7 @@ import dev.millrace.client.inbox.InputFiles;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.AddUser;
 import dev.millrace.client.operation.AccountOperations.CreateToken;
+import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RunnerOperations.Pipeline;
 import dev.millrace.client.operation.WatcherOperations;
@@ -23,6 +24,7 @@ import dev.millrace.client.operation.WorkflowReportOperations;
 import dev.millrace.client.operation.WorkflowReportOperations.Finish;
 import dev.millrace.client.operation.WorkflowReportOperations.Start;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.KeyScope;
 import dev.millrace.node.EmbeddedNode;
@@ -38,7 +40,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -56,7 +57,7 @@ public final class RunnerLab implements AutoCloseable {
   /// Does the engine's work, and returns how it ended. `RUNNING` stands for a killed process.
   public interface Engine extends Function<Attempt, RunState> {}
 
-  public final SettableClock clock = new SettableClock(Clock.system().currentMillis());
+  public final SettableClock clock;
   public final ConsoleNode console;
   public final EmbeddedNode node;
 
@@ -67,11 +68,14 @@ public final class RunnerLab implements AutoCloseable {
   public BucketName bucket = new BucketName("none");
   public List<String> exclude = List.of();
   boolean stopping;
+
+  /// Runs before each batch of input files is copied, and may throw.
+  Runnable heartbeat = () -> {};
+
   private final Map<String, String> tokens = new HashMap<>();
 
   public RunnerLab(Path home) {
-    console = new ConsoleNode(home, clock);
-    node = console.node();
+    this(home, new SettableClock(Clock.system().currentMillis()));
     for (String name : List.of("robot", "anna", "bert")) {
       node.call(
           AccountOperations.ADD_USER,
@@ -82,15 +86,30 @@ public final class RunnerLab implements AutoCloseable {
               true,
               Optional.empty(),
               Optional.of(name + "@example.org")));
-      var token = new CreateToken(Optional.of(name), "test", Optional.empty(), Optional.empty());
-      tokens.put(name, node.call(AccountOperations.CREATE_TOKEN, token).token());
     }
+  }
+
+  private RunnerLab(Path home, SettableClock clock) {
+    this.clock = clock;
+    console = new ConsoleNode(home, clock);
+    node = console.node();
+  }
+
+  /// Opens a home that has the accounts and the bucket of this lab, which must be closed.
+  RunnerLab continueIn(Path home) {
+    var next = new RunnerLab(home, clock);
+    next.bucket = bucket;
+    return next;
   }
 
   /// Forgets the earlier test.
   public void reset() {
+    reset(BucketSettings.VERSIONED);
+  }
+
+  void reset(BucketSettings settings) {
     bucket = new BucketName("lab" + IDS.incrementAndGet());
-    node.files().createBucket(bucket, Optional.empty());
+    node.files().objects().createBucket(bucket, settings);
     grant("robot", "runs/", Right.READ);
     grant("robot", "qc/", Right.READ, Right.WRITE, Right.DELETE);
     grant("anna", "runs/", Right.READ, Right.WRITE, Right.DELETE);
@@ -105,6 +124,7 @@ public final class RunnerLab implements AutoCloseable {
     engine = _ -> RunState.SUCCEEDED;
     exclude = List.of();
     stopping = false;
+    heartbeat = () -> {};
   }
 
   public void grant(String name, String prefix, Right... rights) {
@@ -114,8 +134,13 @@ public final class RunnerLab implements AutoCloseable {
   }
 
   public Millrace as(String name) {
-    return node.service()
-        .as(node.service().authenticate(Objects.requireNonNull(tokens.get(name)), ""));
+    String token = tokens.computeIfAbsent(name, this::createToken);
+    return node.service().as(node.service().authenticate(token, ""));
+  }
+
+  private String createToken(String name) {
+    var request = new CreateToken(Optional.of(name), "test", Optional.empty(), Optional.empty());
+    return node.call(AccountOperations.CREATE_TOKEN, request).token();
   }
 
   public KeyScope scope(String path) {
@@ -147,6 +172,20 @@ public final class RunnerLab implements AutoCloseable {
   public List<String> list(KeyScope folder) {
     InputFiles files = InputFiles.list(node.files(), folder, KeyFilter.ALL);
     return files.files().stream().map(files::pathOf).toList();
+  }
+
+  /// The paths of the files in the `input/` of the run whose engine was started last.
+  List<String> input() {
+    return list(scope(started.getLast().folder().path() + "input/"));
+  }
+
+  /// Renames a file or folder with its versions, as the console and `mv --whole` do.
+  void move(String from, String to) {
+    var request = MoveOperations.Request.of(scope(from), scope(to));
+    var progress = node.call(MoveOperations.START, request);
+    while (!progress.done()) {
+      progress = node.call(MoveOperations.ADVANCE, new MoveOperations.MoveId(progress.id()));
+    }
   }
 
   public void checkIn(String results, List<String> problems) {
@@ -201,6 +240,7 @@ public final class RunnerLab implements AutoCloseable {
     carryOut(
         as("robot"),
         attempt,
+        heartbeat,
         it -> {
           started.add(it);
           return engine.apply(it);
@@ -209,7 +249,8 @@ public final class RunnerLab implements AutoCloseable {
 
   /// Makes the calls that `millrace workflow` makes for a runner, and returns why the run failed,
   /// unless that was the engine's doing.
-  public static Optional<String> carryOut(Millrace robot, Attempt attempt, Engine engine) {
+  public static Optional<String> carryOut(
+      Millrace robot, Attempt attempt, Runnable heartbeat, Engine engine) {
     var input = new RunInput(robot, robot.files(), attempt);
     String id = "qc-" + IDS.incrementAndGet();
     robot.call(
@@ -225,10 +266,9 @@ public final class RunnerLab implements AutoCloseable {
             "/mount",
             Optional.of(input.marker())));
     input.claim(id);
-    Optional<String> problem = input.copy(() -> {});
+    Optional<String> problem = input.copy(heartbeat);
     RunState state = RunState.FAILED;
     if (problem.isEmpty()) {
-
       state = engine.apply(attempt);
       problem = input.verify();
     }

@@ -6,7 +6,6 @@ import dev.millrace.client.operation.RunnerOperations.Pipeline;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyPattern;
 import dev.millrace.model.KeyScope;
-import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.VersionId;
@@ -14,7 +13,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 
 /// Reads the folder from which a runner takes its work. Each subfolder that has a *marker*, such as
 /// `CopyComplete.txt`, is a request for one run. Thread-safe.
@@ -24,7 +22,8 @@ public record Inbox(Files files, Pipeline pipeline) {
 
   /// Returns the marker of each subfolder that has one, oldest first.
   public List<Listed> markers() {
-    return pages(files, shallow(pipeline.inbox().path()))
+    return shallow(pipeline.inbox().path())
+        .pages(files::list)
         .flatMap(page -> page.commonPrefixes().stream())
         .gather(Gatherers.mapConcurrent(CONCURRENT_REQUESTS, this::markerIn))
         .flatMap(Optional::stream)
@@ -36,7 +35,8 @@ public record Inbox(Files files, Pipeline pipeline) {
   ///
   /// @param folder the subfolder's path in the bucket
   public Optional<Listed> markerIn(String folder) {
-    return pages(files, shallow(folder + new KeyPattern(pipeline.marker()).head()))
+    return shallow(folder + new KeyPattern(pipeline.marker()).head())
+        .pages(files::list)
         .flatMap(page -> page.entries().stream())
         .filter(it -> !it.folderMarker())
         .filter(it -> pipeline.isMarker(it.key().value().substring(folder.length())))
@@ -62,13 +62,5 @@ public record Inbox(Files files, Pipeline pipeline) {
         /* allVersions= */ false,
         Optional.empty(),
         Limits.PAGE_ENTRIES);
-  }
-
-  static Stream<ListPage> pages(Files files, ListRequest first) {
-    return Stream.iterate(
-            Optional.of(files.list(first)),
-            Optional::isPresent,
-            page -> page.flatMap(ListPage::next).map(first::from).map(files::list))
-        .flatMap(Optional::stream);
   }
 }

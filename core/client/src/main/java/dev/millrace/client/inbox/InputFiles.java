@@ -51,7 +51,8 @@ public record InputFiles(KeyScope folder, List<Listed> files, Optional<Listed> l
             Optional.empty(),
             Limits.PAGE_ENTRIES);
     Iterator<Listed> entries =
-        Inbox.pages(store, request)
+        request
+            .pages(store::list)
             .flatMap(page -> page.entries().stream())
             .filter(it -> it.current() && !it.folderMarker())
             .filter(it -> filter.accepts(it.key().value().substring(folder.path().length())))

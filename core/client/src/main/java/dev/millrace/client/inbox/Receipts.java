@@ -53,7 +53,8 @@ public record Receipts(Files files, KeyScope results) {
   public Index index() {
     String prefix = results.path() + FOLDER;
     return new Index(
-        Inbox.pages(files, ListRequest.all(results.bucket(), prefix))
+        ListRequest.all(results.bucket(), prefix)
+            .pages(files::list)
             .flatMap(page -> page.entries().stream())
             .collect(
                 Collectors.toMap(it -> it.key().value().substring(prefix.length()), Listed::etag)));

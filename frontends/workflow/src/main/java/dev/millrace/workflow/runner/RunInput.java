@@ -17,13 +17,10 @@ import dev.millrace.client.operation.WorkflowOperations.RunState;
 import dev.millrace.client.operation.WorkflowOperations.WorkFolder;
 import dev.millrace.client.operation.WorkflowReportOperations;
 import dev.millrace.client.operation.WorkflowReportOperations.Finish;
-import dev.millrace.model.KeyFilter;
-import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -109,30 +106,12 @@ public final class RunInput {
       return RETRY.run(
           e -> e.code().isOutage(),
           () -> {
-            updateCopies(heartbeat);
+            new InputCopies(journal, attempt.folder()).update(input, heartbeat);
             return Optional.empty();
           });
     } catch (MillraceException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }
-  }
-
-  /// Gives [#FOLDER] exactly the input's files. It deletes the copies of files that were renamed or
-  /// excluded since an earlier attempt. It leaves the unchanged copies alone, because an engine
-  /// repeats the steps whose inputs have a new modification time.
-  private void updateCopies(Runnable heartbeat) {
-    var target = new KeyScope(attempt.folder().bucket(), attempt.folder().path() + FOLDER.path());
-    InputFiles copies = InputFiles.list(journal, target, KeyFilter.ALL);
-    Set<String> paths = input.files().stream().map(input::pathOf).collect(Collectors.toSet());
-    for (Listed stale : copies.filter(it -> !paths.contains(copies.pathOf(it))).files()) {
-      heartbeat.run();
-      journal.delete(target.bucket(), stale.key());
-    }
-    Map<String, String> etags =
-        copies.files().stream().collect(Collectors.toMap(copies::pathOf, Listed::etag));
-    input
-        .filter(it -> !it.etag().equals(etags.get(input.pathOf(it))))
-        .copyTo(journal, target, heartbeat);
   }
 
   /// Returns why the run must fail, if the folder now has a file that the engine didn't get. A
