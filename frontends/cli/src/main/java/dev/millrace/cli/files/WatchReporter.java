@@ -44,8 +44,9 @@ public final class WatchReporter {
   /// The time between check-ins while the [Summary] stays the same.
   private static final Duration IDLE_INTERVAL = Duration.ofMinutes(5);
 
-  /// The time between check-ins when the [Summary] has changed.
-  private static final Duration CHANGE_INTERVAL = Duration.ofMinutes(1);
+  /// The time between check-ins when the [Summary] has changed. The server allows one every 15
+  /// seconds.
+  private static final Duration CHANGE_INTERVAL = Duration.ofSeconds(20);
 
   /// The pause after a failed check-in. It is shorter than the server's delay before an alert. So
   /// when the server returns from an outage, the watcher checks in before it is reported missing.
@@ -59,7 +60,8 @@ public final class WatchReporter {
   ///
   /// @param upload the time of the latest upload
   /// @param waiting the path of the file that has waited longest to be uploaded
-  private record Summary(Optional<Instant> upload, Optional<String> waiting, boolean hasProblems) {}
+  private record Summary(
+      Optional<Instant> upload, Optional<String> waiting, List<String> problems) {}
 
   private final Supplier<WatchStatus> watch;
 
@@ -196,9 +198,7 @@ public final class WatchReporter {
     List<String> problems = problems(status);
     var summary =
         new Summary(
-            status.lastUpload(),
-            status.oldestWaiting().map(WatchStatus.Waiting::path),
-            !problems.isEmpty());
+            status.lastUpload(), status.oldestWaiting().map(WatchStatus.Waiting::path), problems);
     Duration interval =
         retryInterval.orElse(
             reported.equals(Optional.of(summary)) ? IDLE_INTERVAL : CHANGE_INTERVAL);

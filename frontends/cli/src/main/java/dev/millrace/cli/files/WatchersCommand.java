@@ -47,6 +47,7 @@ public final class WatchersCommand implements Command {
             "FOLDER",
             "TARGET",
             "OWNER",
+            "LAST CHECK-IN",
             "LAST SCAN",
             "LAST UPLOAD",
             "OLDEST WAITING"),
@@ -58,6 +59,7 @@ public final class WatchersCommand implements Command {
                 it.folder(),
                 it.bucket() + "/" + it.prefix(),
                 it.owner(),
+                session.time(it.lastSeenMillis()),
                 it.lastScanMillis().map(session::time).orElse("-"),
                 it.lastUploadMillis().map(session::time).orElse("-"),
                 it.waitingFile().orElse("-")

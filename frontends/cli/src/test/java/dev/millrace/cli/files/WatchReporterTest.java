@@ -29,6 +29,7 @@ final class WatchReporterTest {
   private Optional<ErrorCode> refusal = Optional.empty();
   private Optional<Instant> upload = Optional.empty();
   private Instant progress = Instant.EPOCH;
+  private List<String> problems = List.of();
   private boolean hung;
 
   private WatchStatus status() {
@@ -40,7 +41,7 @@ final class WatchReporterTest {
         upload,
         progress,
         Optional.empty(),
-        List.of());
+        problems);
   }
 
   private void receive(WatcherReport report) {
@@ -72,6 +73,21 @@ final class WatchReporterTest {
     assertThat(attempts)
         .map(WatcherReport::uploadAgeMillis)
         .containsExactly(Optional.empty(), Optional.of(10_000L), Optional.empty());
+  }
+
+  @Test
+  void aChangeIsReportedByTheSecondTickEvenIfOneProblemReplacesAnother() {
+    problems = List.of("the drive is missing");
+    reporter.tick();
+    problems = List.of("the quota is full");
+    reporter.tick();
+    reporter.tick();
+    upload = Optional.of(progress);
+    reporter.tick();
+    reporter.tick();
+    assertThat(attempts).hasSize(3);
+    assertThat(attempts.get(1).problems()).containsExactly("the quota is full");
+    assertThat(attempts.get(2).uploadAgeMillis()).isPresent();
   }
 
   @Test
