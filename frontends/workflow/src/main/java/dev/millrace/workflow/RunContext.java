@@ -1,10 +1,9 @@
 package dev.millrace.workflow;
 
+import dev.millrace.base.SearchPath;
 import dev.millrace.model.task.Resources;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// The parts of one workflow run that each [Engine] uses.
 ///
@@ -38,12 +37,8 @@ record RunContext(
 
   /// Looks for a program on the user's `PATH`, which doesn't have the stand-ins.
   Optional<Path> findProgram(String name) {
-    return Stream.of(host.variables().getOrDefault("PATH", "").split(":", -1))
-        .filter(entry -> entry.startsWith("/"))
-        .map(entry -> Path.of(entry, name))
-        .filter(program -> !folder.isStored(folder.resolve(program)))
-        .filter(program -> Files.isRegularFile(program) && Files.isExecutable(program))
-        .findFirst();
+    return new SearchPath(host.variables().getOrDefault("PATH", ""))
+        .find(name, program -> !folder.isStored(folder.resolve(program)));
   }
 
   /// A local folder that all runs in this stored folder share. It may not exist yet.

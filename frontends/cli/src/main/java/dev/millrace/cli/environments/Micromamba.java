@@ -2,16 +2,14 @@ package dev.millrace.cli.environments;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SearchPath;
 import dev.millrace.base.Waits;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.command.Terminal;
 import dev.millrace.local.PathNames;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.stream.Stream;
 
 /// Builds a conda environment from its `environment.yml` by running `micromamba`. The build runs on
 /// this machine, because sandboxes have no network access.
@@ -65,13 +63,13 @@ final class Micromamba {
   /// Finds the micromamba executable on the `PATH` or in `MAMBA_EXE`. Its shell hook sets that
   /// variable, and may leave the tool off the `PATH`.
   private static Path find(Path file, Session session) {
-    Terminal.ProcessContext context = session.terminal().context();
-    return Stream.concat(
-            Stream.of(context.variable("PATH").orElse("").split(":", -1))
-                .map(folder -> Path.of(folder, "micromamba")),
-            context.variable("MAMBA_EXE").map(Path::of).stream())
-        .filter(tool -> tool.isAbsolute() && Files.isExecutable(tool))
-        .findFirst()
+    return new SearchPath(session.variable("PATH").orElse(""))
+        .find("micromamba")
+        .or(() ->
+            session
+                .variable("MAMBA_EXE")
+                .map(Path::of)
+                .filter(tool -> tool.isAbsolute() && SearchPath.isProgram(tool)))
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.PRECONDITION_FAILED,

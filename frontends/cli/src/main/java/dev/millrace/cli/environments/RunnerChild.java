@@ -3,6 +3,7 @@ package dev.millrace.cli.environments;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SearchPath;
 import dev.millrace.base.Text;
 import dev.millrace.base.Waits;
 import dev.millrace.cli.command.ExitStatus;
@@ -57,20 +58,16 @@ final class RunnerChild {
 
   /// Returns the program's absolute path. A relative one would be looked up among stored files.
   private Path findProgram(String name) {
-    Stream<Path> candidates =
+    Optional<Path> program =
         name.contains("/")
-            ? Stream.of(session.path(name).toAbsolutePath().normalize())
-            : Stream.of(session.variable("PATH").orElse("").split(":", -1))
-                .filter(entry -> entry.startsWith("/"))
-                .map(entry -> Path.of(entry, name));
-    return candidates
-        .filter(it -> Files.isRegularFile(it) && Files.isExecutable(it))
-        .findFirst()
-        .orElseThrow(() ->
-            new MillraceException(
-                ErrorCode.NO_SUCH_FILE,
-                "%s: no such program on this machine: check its path, and that it is executable"
-                    .formatted(Text.printable(name))));
+            ? Optional.of(session.path(name).toAbsolutePath().normalize())
+                .filter(SearchPath::isProgram)
+            : new SearchPath(session.variable("PATH").orElse("")).find(name);
+    return program.orElseThrow(() ->
+        new MillraceException(
+            ErrorCode.NO_SUCH_FILE,
+            "%s: no such program on this machine: check its path, and that it is executable"
+                .formatted(Text.printable(name))));
   }
 
   /// Starts the process, and waits for it to exit.

@@ -5,15 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SearchPath;
 import dev.millrace.base.Waits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Runs the system programs that `millrace setup` needs, such as `systemctl` and `useradd`. Their
 /// error output goes to the terminal.
@@ -81,12 +80,9 @@ public final class SystemTools {
   }
 
   private String find(String name) {
-
-    return Stream.of(path.split(":", -1))
-        .map(folder -> Path.of(folder, name))
-        .filter(file -> file.isAbsolute() && Files.isExecutable(file))
+    return new SearchPath(path)
+        .find(name)
         .map(Path::toString)
-        .findFirst()
         .orElseThrow(() -> failed(name, "it is not installed"));
   }
 

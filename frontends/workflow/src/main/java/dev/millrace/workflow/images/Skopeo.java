@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SearchPath;
 import dev.millrace.base.Text;
 import dev.millrace.base.Waits;
 import dev.millrace.model.image.ImageReference;
@@ -101,10 +102,8 @@ final class Skopeo {
   }
 
   private static Path find(ImageReference reference, String searchPath) {
-    return Stream.of(searchPath.split(":", -1))
-        .map(folder -> Path.of(folder, "skopeo"))
-        .filter(tool -> tool.isAbsolute() && Files.isExecutable(tool))
-        .findFirst()
+    return new SearchPath(searchPath)
+        .find("skopeo")
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.PRECONDITION_FAILED,

@@ -2,6 +2,7 @@ package dev.millrace.cluster.alert;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.base.SearchPath;
 import dev.millrace.base.Text;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +20,12 @@ import java.util.concurrent.TimeoutException;
 /// @param address a single plain email address
 /// @param sendmail a program that accepts the options of `sendmail`
 public record Mail(String address, Path sendmail) implements AlertChannel {
-  public static final Path SENDMAIL = Path.of("/usr/sbin/sendmail");
+  /// The first `sendmail` on this process's `PATH`, or else the usual one, which an ordinary user's
+  /// `PATH` lacks.
+  public static final Path SENDMAIL =
+      new SearchPath(System.getenv().getOrDefault("PATH", ""))
+          .find("sendmail")
+          .orElse(Path.of("/usr/sbin/sendmail"));
 
   private static final Duration DEADLINE = Duration.ofSeconds(30);
   private static final int REASON_BYTES = 500;
