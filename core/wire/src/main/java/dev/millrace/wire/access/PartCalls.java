@@ -60,10 +60,8 @@ public final class PartCalls {
                   message.getRequests(),
                   message.getPartsList().stream().map(PartCalls::read).toList()));
 
-  /// Encodes a plain list of parts by reusing the message for a [Spread], with a count of 0.
   private static final Codec<List<Located>> PARTS =
-      new Codec<>(
-          parts -> SPREAD.write(new Spread(0, parts)), bytes -> SPREAD.read(bytes).cached());
+      Codec.of(PartMessages.Part.parser(), PartCalls::write, PartCalls::read).list();
 
   /// The call with which a gateway asks the leader where a shared file is cached. A retried call
   /// counts the download twice, which does no harm.

@@ -1,5 +1,7 @@
 package dev.millrace.wire.access;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.model.ChunkId;
@@ -15,6 +17,7 @@ import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
+import dev.millrace.wire.proto.ChunkList;
 import dev.millrace.wire.proto.Id;
 import dev.millrace.wire.proto.Policy;
 import dev.millrace.wire.proto.TransferMessages;
@@ -75,27 +78,18 @@ public final class TransferCalls {
   /// Reports that a volume member failed to store a chunk.
   public record WriteFailure(Volume volume, NodeId member, ErrorCode reason) {}
 
+  private static final Codec<ChunkUse> USE =
+      Codec.of(TransferMessages.Use.parser(), TransferCalls::write, TransferCalls::read);
+  private static final Codec<Grant> GRANT =
+      Codec.of(TransferMessages.Grant.parser(), TransferCalls::write, TransferCalls::read);
+  private static final Codec<StoragePolicy> POLICY =
+      Codec.of(Policy.parser(), ValueCodec::write, ValueCodec::read);
+
   /// Requests a grant for each access to a storage node. A grant consists of a token and the key
   /// (`proof`) that signs requests made with it. The leader checks the accesses against the calling
-  /// node's roles.
+  /// node's roles, and responds in the order of the requests.
   public static final Procedure<List<ChunkUse>, List<Grant>> GRANTS =
-      new Procedure<>(
-          Service.MEMBERS,
-          "chunk-grants",
-          Codec.of(
-              TransferMessages.Uses.parser(),
-              uses ->
-                  TransferMessages.Uses.newBuilder()
-                      .addAllUses(uses.stream().map(TransferCalls::write).toList())
-                      .build(),
-              message -> message.getUsesList().stream().map(TransferCalls::read).toList()),
-          Codec.of(
-              TransferMessages.Grants.parser(),
-              grants ->
-                  TransferMessages.Grants.newBuilder()
-                      .addAllGrants(grants.stream().map(TransferCalls::write).toList())
-                      .build(),
-              message -> message.getGrantsList().stream().map(TransferCalls::read).toList()));
+      new Procedure<>(Service.MEMBERS, "chunk-grants", USE.list(), GRANT.list());
 
   /// Fetches a key that authenticates the tokens for the calling node's own chunks.
   public static final Procedure<KeyName, Bytes> KEY =
@@ -119,19 +113,11 @@ public final class TransferCalls {
           Codec.NOTHING);
 
   public static final Procedure<Done, StoragePolicy> DEFAULT_POLICY =
-      new Procedure<>(
-          Service.LEASES,
-          "default-policy",
-          Codec.NOTHING,
-          Codec.of(Policy.parser(), ValueCodec::write, ValueCodec::read));
+      new Procedure<>(Service.LEASES, "default-policy", Codec.NOTHING, POLICY);
 
   /// Checks that the cluster can provide a storage policy for a bucket, and fails if it can't.
   public static final Procedure<StoragePolicy, Done> ADMIT_POLICY =
-      new Procedure<>(
-          Service.LEASES,
-          "admit-policy",
-          Codec.of(Policy.parser(), ValueCodec::write, ValueCodec::read),
-          Codec.NOTHING);
+      new Procedure<>(Service.LEASES, "admit-policy", POLICY, Codec.NOTHING);
 
   public static final Procedure<ShortfallRequest, ShortfallResponse> SHORTFALL =
       new Procedure<>(
@@ -146,20 +132,8 @@ public final class TransferCalls {
               TransferCalls::write,
               TransferCalls::read));
 
-  /// A chunk id consists of a volume number and a `local` number within that volume. This codec
-  /// sends them as two parallel lists.
   private static final Codec<List<ChunkId>> CHUNKS =
-      Codec.of(
-          TransferMessages.Chunks.parser(),
-          chunks ->
-              TransferMessages.Chunks.newBuilder()
-                  .addAllVolume(chunks.stream().map(chunk -> chunk.volume().value()).toList())
-                  .addAllLocal(chunks.stream().map(ChunkId::local).toList())
-                  .build(),
-          message ->
-              IntStream.range(0, message.getVolumeCount())
-                  .mapToObj(i -> new ChunkId(message.getVolume(i), message.getLocal(i)))
-                  .toList());
+      Codec.of(ChunkList.parser(), ValueCodec::writeChunks, ValueCodec::readChunks);
 
   /// Asks a node that serves clients or runs tasks which of these chunks its readers still need.
   public static final Procedure<List<ChunkId>, List<ChunkId>> BEING_READ =
@@ -213,7 +187,7 @@ public final class TransferCalls {
   private static TransferMessages.LeaseRequest write(LeaseRequest request) {
     return TransferMessages.LeaseRequest.newBuilder()
         .setPolicy(ValueCodec.write(request.policy()))
-        .addAllAvoid(request.avoid().stream().map(node -> ValueCodec.write(node.value())).toList())
+        .addAllAvoid(ValueCodec.writeNodes(request.avoid()))
         .build();
   }
 
@@ -243,9 +217,10 @@ public final class TransferCalls {
             Access.Operation.ofNumber(message.getOperation()).orElseThrow(),
             new VolumeId(message.getVolume()),
             message.getEpoch(),
-            message.hasOnly()
-                ? Optional.of(new ChunkId(message.getVolume(), message.getOnly()))
-                : Optional.empty(),
+            optional(
+                message.hasOnly(),
+                message.getOnly(),
+                local -> new ChunkId(message.getVolume(), local)),
             message.getMostBytes()));
   }
 
@@ -256,16 +231,12 @@ public final class TransferCalls {
   private static LeaseRequest read(TransferMessages.LeaseRequest message) {
     return new LeaseRequest(
         ValueCodec.read(message.getPolicy()),
-        message.getAvoidList().stream()
-            .map(ValueCodec::nodeId)
-            .collect(Collectors.toUnmodifiableSet()));
+        Set.copyOf(ValueCodec.readNodes(message.getAvoidList())));
   }
 
   private static LeaseResponse read(TransferMessages.LeaseAnswer message) {
     return new LeaseResponse(
-        message.hasVolume()
-            ? Optional.of(RowCodec.fromProto(message.getVolume()))
-            : Optional.empty(),
+        optional(message.hasVolume(), message.getVolume(), RowCodec::fromProto),
         Duration.ofMillis(message.getLifeMillis()),
         message.getTarget(),
         message.getReason(),
@@ -293,9 +264,7 @@ public final class TransferCalls {
 
   private static ShortfallResponse read(TransferMessages.ShortfallAnswer message) {
     return new ShortfallResponse(
-        message.hasShortfall()
-            ? Optional.of(ValueCodec.read(message.getShortfall()))
-            : Optional.empty(),
+        optional(message.hasShortfall(), message.getShortfall(), ValueCodec::read),
         Set.copyOf(chunks(message.getLostList())),
         message.getLossesPossible());
   }

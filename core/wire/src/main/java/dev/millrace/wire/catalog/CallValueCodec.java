@@ -1,7 +1,8 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.model.BucketName;
-import dev.millrace.model.ChunkId;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
@@ -9,51 +10,27 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.wire.proto.Answer;
-import dev.millrace.wire.proto.ChunkList;
 import dev.millrace.wire.proto.ListCursor;
 import dev.millrace.wire.proto.NamedVersion;
+import dev.millrace.wire.proto.Query;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 
 /// Converts the values that occur in calls and responses, but not in the catalog's rows, to and
 /// from protobuf messages. Decoding throws the same errors as [ValueCodec].
-final class CallValueCodec {
+public final class CallValueCodec {
   private CallValueCodec() {}
 
-  static ChunkList chunks(Collection<ChunkId> chunks) {
-    ChunkList.Builder message = ChunkList.newBuilder();
-    for (ChunkId chunk : chunks) {
-      message.addVolumeNumber(chunk.volumeNumber()).addLocal(chunk.local());
-    }
-    return message.build();
-  }
-
-  static List<ChunkId> chunks(ChunkList message) {
-    int count = message.getLocalCount();
-    if (message.getVolumeNumberCount() != count) {
-      throw ValueCodec.corrupt("a list of chunks has columns of different length", null);
-    }
-    List<ChunkId> chunks = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      chunks.add(new ChunkId(message.getVolumeNumber(i), message.getLocal(i)));
-    }
-    return chunks;
-  }
-
-  static ListCursor write(ListRequest.Cursor cursor) {
+  private static ListCursor write(ListRequest.Cursor cursor) {
     ListCursor.Builder message = ListCursor.newBuilder().setKey(cursor.key());
     cursor.version().ifPresent(version -> message.setVersion(ValueCodec.write(version.value())));
     return message.build();
   }
 
-  static ListRequest.Cursor read(ListCursor message) {
+  private static ListRequest.Cursor read(ListCursor message) {
     return new ListRequest.Cursor(
         message.getKey(),
-        message.hasVersion()
-            ? Optional.of(ValueCodec.versionId(message.getVersion()))
-            : Optional.empty());
+        optional(message.hasVersion(), message.getVersion(), ValueCodec::versionId));
   }
 
   static NamedVersion write(ObjectVersion version) {
@@ -69,7 +46,29 @@ final class CallValueCodec {
         new BucketName(message.getBucket()), new ObjectKey(message.getKey()), message.getRow());
   }
 
-  static Answer.Listing write(ListPage page) {
+  public static Query.ListObjects write(ListRequest request) {
+    Query.ListObjects.Builder message =
+        Query.ListObjects.newBuilder()
+            .setBucket(request.bucket().value())
+            .setPrefix(request.prefix())
+            .setDelimiter(request.delimiter())
+            .setAllVersions(request.allVersions())
+            .setLimit(request.limit());
+    request.after().map(CallValueCodec::write).ifPresent(message::setAfter);
+    return message.build();
+  }
+
+  public static ListRequest read(Query.ListObjects message) {
+    return new ListRequest(
+        new BucketName(message.getBucket()),
+        message.getPrefix(),
+        message.getDelimiter(),
+        message.getAllVersions(),
+        optional(message.hasAfter(), message.getAfter(), CallValueCodec::read),
+        message.getLimit());
+  }
+
+  public static Answer.Listing write(ListPage page) {
     Answer.Listing.Builder message =
         Answer.Listing.newBuilder()
             .addAllCommonPrefixes(page.commonPrefixes())
@@ -96,7 +95,7 @@ final class CallValueCodec {
     return message.build();
   }
 
-  static ListPage read(Answer.Listing message) {
+  public static ListPage read(Answer.Listing message) {
     List<Listed> entries = new ArrayList<>(message.getEntriesCount());
     for (Answer.Listing.Listed listed : message.getEntriesList()) {
       entries.add(
@@ -110,17 +109,16 @@ final class CallValueCodec {
               listed.getCreatedMillis(),
               listed.hasFile() ? FileCodec.read(listed.getFile()) : FileAttributes.NONE,
               listed.getNullVersion(),
-              listed.hasOrigin()
-                  ? Optional.of(ImportCodec.read(listed.getOrigin()))
-                  : Optional.empty(),
-              Optional.of(listed.getSharedContent())
-                  .filter(id -> !id.isEmpty())
-                  .map(id -> new Listed.SharedContent(id, listed.getSharedWithCurrent()))));
+              optional(listed.hasOrigin(), listed.getOrigin(), ImportCodec::read),
+              optional(
+                  !listed.getSharedContent().isEmpty(),
+                  listed.getSharedContent(),
+                  id -> new Listed.SharedContent(id, listed.getSharedWithCurrent()))));
     }
     return new ListPage(
         entries,
         message.getCommonPrefixesList(),
-        message.hasNext() ? Optional.of(read(message.getNext())) : Optional.empty(),
+        optional(message.hasNext(), message.getNext(), CallValueCodec::read),
         message.getFolderMillisMap());
   }
 }

@@ -1,8 +1,9 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.base.Id128;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.ChunkId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
@@ -12,10 +13,9 @@ import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.PublishStep;
 import dev.millrace.model.catalog.StoredRegistry;
+import dev.millrace.wire.proto.ChunkList;
 import dev.millrace.wire.proto.Command;
 import dev.millrace.wire.proto.CommandIdRow;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /// Converts catalog commands to and from Protocol Buffers messages. A [CatalogCommand] is a change
@@ -79,12 +79,11 @@ public final class CommandCodec {
                   .setKey(destroy.key().value())
                   .setId(ValueCodec.write(destroy.id().value())));
       case CatalogCommand.CopyVersion copy -> message.setCopyVersion(message(copy));
-      case CatalogCommand.CreateVolume create -> {
-        Command.CreateVolume.Builder volume =
-            Command.CreateVolume.newBuilder().setPolicy(ValueCodec.write(create.policy()));
-        create.members().forEach(node -> volume.addMembers(ValueCodec.write(node.value())));
-        message.setCreateVolume(volume);
-      }
+      case CatalogCommand.CreateVolume create ->
+          message.setCreateVolume(
+              Command.CreateVolume.newBuilder()
+                  .setPolicy(ValueCodec.write(create.policy()))
+                  .addAllMembers(ValueCodec.writeNodes(create.members())));
       case CatalogCommand.ChangeVolume change ->
           message.setChangeVolume(RowCodec.message(change.next()));
       case CatalogCommand.SetBucketPolicy set ->
@@ -95,9 +94,11 @@ public final class CommandCodec {
                   .setFullWrites(set.fullWrites()));
       case CatalogCommand.SealVolume seal ->
           message.setSealVolume(Command.SealVolume.newBuilder().setId(seal.id().value()));
-      case CatalogCommand.ForgetChunks forget -> message.setForgetChunks(message(forget));
+      case CatalogCommand.ForgetChunks forget ->
+          message.setForgetChunks(ValueCodec.writeChunks(forget.chunks()));
       case CatalogCommand.SetRegistry set -> message.setSetRegistry(message(set));
-      case CatalogCommand.CondemnChunks condemn -> message.setCondemnChunks(message(condemn));
+      case CatalogCommand.CondemnChunks condemn ->
+          message.setCondemnChunks(ValueCodec.writeChunks(condemn.chunks()));
       case CatalogCommand.ReplaceChunks replace -> message.setReplaceChunks(message(replace));
       case CatalogCommand.RewrapKeys rewrap -> message.setRewrapKeys(message(rewrap));
       // `Fenced` wraps a command with the epoch of the balancer (job scheduler) that sent it. It
@@ -136,7 +137,7 @@ public final class CommandCodec {
                 .setId(ValueCodec.write(publish.id().value()))
                 .setVersionId(ValueCodec.write(publish.versionId().value()))
                 .setStored(ValueCodec.write(publish.stored()))
-                .addAllNodes(ProvenanceCodec.nodes(publish.nodes()));
+                .addAllNodes(ValueCodec.writeNodes(publish.nodes()));
         publish.parts().map(ProvenanceCodec::message).ifPresent(job::setParts);
         VolunteerCodec.write(publish.volunteers()).ifPresent(job::setVolunteers);
         job.addAllNotes(publish.notes());
@@ -149,10 +150,11 @@ public final class CommandCodec {
           message.setReplaceOutputs(OutputsCodec.write(replace));
       case CatalogCommand.EndJob end -> message.setEndJob(message(end));
       case CatalogCommand.RetryJob retry ->
-          message.setRetryJob(
-              Command.RetryJob.newBuilder().setId(ValueCodec.write(retry.id().value())));
-      case CatalogCommand.ForgetJob forget -> message.setForgetJob(message(forget));
-      case CatalogCommand.RedactJob redact -> message.setRedactJob(message(redact));
+          message.getRetryJobBuilder().setId(ValueCodec.write(retry.id().value()));
+      case CatalogCommand.ForgetJob forget ->
+          message.getForgetJobBuilder().setId(ValueCodec.write(forget.id().value()));
+      case CatalogCommand.RedactJob redact ->
+          message.getRedactJobBuilder().setId(ValueCodec.write(redact.id().value()));
       case CatalogCommand.RestoreJob restore ->
           message.setRestoreJob(RowCodec.message(restore.job()));
       case CatalogCommand.CountUsage _ ->
@@ -223,15 +225,6 @@ public final class CommandCodec {
     return message.build();
   }
 
-  /// Stores the chunk ids as two parallel lists, as described at [#chunks].
-  private static Command.ForgetChunks message(CatalogCommand.ForgetChunks forget) {
-    Command.ForgetChunks.Builder message = Command.ForgetChunks.newBuilder();
-    for (ChunkId chunk : forget.chunks()) {
-      message.addVolumeNumber(chunk.volumeNumber()).addLocal(chunk.local());
-    }
-    return message.build();
-  }
-
   private static Command.SetRegistry message(CatalogCommand.SetRegistry set) {
     return Command.SetRegistry.newBuilder()
         .setExpectedRevision(set.expectedRevision())
@@ -250,14 +243,6 @@ public final class CommandCodec {
         .build();
   }
 
-  private static Command.CondemnChunks message(CatalogCommand.CondemnChunks condemn) {
-    Command.CondemnChunks.Builder message = Command.CondemnChunks.newBuilder();
-    for (ChunkId chunk : condemn.chunks()) {
-      message.addVolumeNumber(chunk.volumeNumber()).addLocal(chunk.local());
-    }
-    return message.build();
-  }
-
   private static Command.ReplaceChunks message(CatalogCommand.ReplaceChunks replace) {
     Command.ReplaceChunks.Builder message =
         Command.ReplaceChunks.newBuilder()
@@ -272,7 +257,11 @@ public final class CommandCodec {
   private static CatalogCommand.ReplaceChunks replaceChunks(Command.ReplaceChunks message) {
     return new CatalogCommand.ReplaceChunks(
         message.getVersionsList().stream().map(ValueCodec::read).toList(),
-        chunks(message.getVolumeNumberList(), message.getLocalList()),
+        ValueCodec.readChunks(
+            ChunkList.newBuilder()
+                .addAllVolumeNumber(message.getVolumeNumberList())
+                .addAllLocal(message.getLocalList())
+                .build()),
         ValueCodec.read(message.getReplacements()));
   }
 
@@ -329,15 +318,13 @@ public final class CommandCodec {
             new BucketName(copy.getBucket()),
             new ObjectKey(copy.getKey()),
             ValueCodec.versionId(copy.getId()),
-            copy.hasFile() ? Optional.of(FileCodec.read(copy.getFile())) : Optional.empty(),
-            copy.hasShortfall()
-                ? Optional.of(ValueCodec.read(copy.getShortfall()))
-                : Optional.empty());
+            optional(copy.hasFile(), copy.getFile(), FileCodec::read),
+            optional(copy.hasShortfall(), copy.getShortfall(), ValueCodec::read));
       }
       case CREATE_VOLUME ->
           new CatalogCommand.CreateVolume(
               ValueCodec.read(message.getCreateVolume().getPolicy()),
-              ProvenanceCodec.nodesOf(message.getCreateVolume().getMembersList()));
+              ValueCodec.readNodes(message.getCreateVolume().getMembersList()));
       case CHANGE_VOLUME ->
           new CatalogCommand.ChangeVolume(RowCodec.fromProto(message.getChangeVolume()));
       case SET_BUCKET_POLICY -> {
@@ -348,16 +335,10 @@ public final class CommandCodec {
       case SEAL_VOLUME ->
           new CatalogCommand.SealVolume(new VolumeId(message.getSealVolume().getId()));
       case FORGET_CHUNKS ->
-          new CatalogCommand.ForgetChunks(
-              chunks(
-                  message.getForgetChunks().getVolumeNumberList(),
-                  message.getForgetChunks().getLocalList()));
+          new CatalogCommand.ForgetChunks(ValueCodec.readChunks(message.getForgetChunks()));
       case SET_REGISTRY -> readSetRegistry(message.getSetRegistry());
       case CONDEMN_CHUNKS ->
-          new CatalogCommand.CondemnChunks(
-              chunks(
-                  message.getCondemnChunks().getVolumeNumberList(),
-                  message.getCondemnChunks().getLocalList()));
+          new CatalogCommand.CondemnChunks(ValueCodec.readChunks(message.getCondemnChunks()));
       case REPLACE_CHUNKS -> replaceChunks(message.getReplaceChunks());
       case REWRAP_KEYS ->
           new CatalogCommand.RewrapKeys(
@@ -396,9 +377,7 @@ public final class CommandCodec {
       case INDEX_JOBS -> new CatalogCommand.IndexJobs();
       case TOUCH ->
           new CatalogCommand.Touch(
-              message.getTouch().hasReason()
-                  ? Optional.of(message.getTouch().getReason())
-                  : Optional.empty());
+              optional(message.getTouch().hasReason(), message.getTouch().getReason()));
       case IMPORT_VERSION -> readImportVersion(message.getImportVersion());
       case CHANGE_RECORDS ->
           new CatalogCommand.ChangeRecords(GeneralRecordCodec.read(message.getChangeRecords()));
@@ -423,9 +402,7 @@ public final class CommandCodec {
     return new CatalogCommand.IfCurrent<>(
         new BucketName(condition.getBucket()),
         new ObjectKey(condition.getKey()),
-        condition.hasCurrent()
-            ? Optional.of(ValueCodec.versionId(condition.getCurrent()))
-            : Optional.empty(),
+        optional(condition.hasCurrent(), condition.getCurrent(), ValueCodec::versionId),
         read(condition.getCommand()));
   }
 
@@ -434,10 +411,8 @@ public final class CommandCodec {
         ValueCodec.jobId(accept.getId()),
         RowCodec.fromProto(accept.getSpec()),
         ValueCodec.read(accept.getSessionKey()),
-        accept.hasProvenance()
-            ? Optional.of(ProvenanceCodec.fromProto(accept.getProvenance()))
-            : Optional.empty(),
-        accept.hasTakeOver() ? Optional.of(takeOver(accept.getTakeOver())) : Optional.empty());
+        optional(accept.hasProvenance(), accept.getProvenance(), ProvenanceCodec::fromProto),
+        optional(accept.hasTakeOver(), accept.getTakeOver(), CommandCodec::takeOver));
   }
 
   /// Encodes the task results that a job inherits from an earlier job. `answer` refers to the
@@ -460,10 +435,8 @@ public final class CommandCodec {
         ValueCodec.jobId(publish.getId()),
         ValueCodec.versionId(publish.getVersionId()),
         ValueCodec.read(publish.getStored()),
-        ProvenanceCodec.nodesOf(publish.getNodesList()),
-        publish.hasParts()
-            ? Optional.of(ProvenanceCodec.fromProto(publish.getParts()))
-            : Optional.empty(),
+        ValueCodec.readNodes(publish.getNodesList()),
+        optional(publish.hasParts(), publish.getParts(), ProvenanceCodec::fromProto),
         HistoryCodec.read(publish.getHistory()),
         VolunteerCodec.read(publish.getVolunteers()),
         publish.getNotesList());
@@ -484,16 +457,6 @@ public final class CommandCodec {
         precondition);
   }
 
-  /// Decodes chunk ids, which a message stores as two parallel lists: each chunk's volume, and its
-  /// *local* number within that volume.
-  private static List<ChunkId> chunks(List<Long> volumeNumbers, List<Long> locals) {
-    List<ChunkId> chunks = new ArrayList<>(locals.size());
-    for (int i = 0; i < locals.size(); i++) {
-      chunks.add(new ChunkId(volumeNumbers.get(i), locals.get(i)));
-    }
-    return chunks;
-  }
-
   private static CatalogCommand.SetRegistry readSetRegistry(Command.SetRegistry set) {
     return new CatalogCommand.SetRegistry(
         set.getExpectedRevision(),
@@ -509,19 +472,11 @@ public final class CommandCodec {
         ValueCodec.read(version.getStored()));
   }
 
-  private static Command.ForgetJob.Builder message(CatalogCommand.ForgetJob forget) {
-    return Command.ForgetJob.newBuilder().setId(ValueCodec.write(forget.id().value()));
-  }
-
-  private static Command.RedactJob.Builder message(CatalogCommand.RedactJob redact) {
-    return Command.RedactJob.newBuilder().setId(ValueCodec.write(redact.id().value()));
-  }
-
   private static Command.EndJob.Builder message(CatalogCommand.EndJob end) {
     Command.EndJob.Builder ended =
         Command.EndJob.newBuilder()
             .setId(ValueCodec.write(end.id().value()))
-            .setState(RowCodec.message(end.state()))
+            .setState(RowCodec.JOB_STATES.write(end.state()))
             .setFailure(end.failure())
             .setKeepTasks(end.keepTasks());
     end.failures().forEach(failure -> ended.addFailures(ProgramCodec.write(failure)));
@@ -532,7 +487,7 @@ public final class CommandCodec {
   private static CatalogCommand.EndJob endJob(Command.EndJob end) {
     return new CatalogCommand.EndJob(
         ValueCodec.jobId(end.getId()),
-        RowCodec.fromProto(end.getState()),
+        RowCodec.JOB_STATES.read(end.getState()),
         end.getFailure(),
         end.getFailuresList().stream().map(ProgramCodec::read).toList(),
         end.getKeepTasks(),

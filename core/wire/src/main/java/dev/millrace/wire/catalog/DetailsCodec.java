@@ -1,5 +1,7 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.Checksum;
 import dev.millrace.model.Encryption;
@@ -55,7 +57,7 @@ final class DetailsCodec {
             .toList(),
         read(row.getEncryption()),
         new ObjectLock(
-            row.hasRetention() ? Optional.of(read(row.getRetention())) : Optional.empty(),
+            optional(row.hasRetention(), row.getRetention(), DetailsCodec::read),
             row.getLegalHold()),
         row.getAcl());
   }

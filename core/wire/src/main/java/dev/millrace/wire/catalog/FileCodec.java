@@ -1,5 +1,7 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.model.FileAttributes;
 import dev.millrace.wire.proto.FileKindRow;
 import dev.millrace.wire.proto.FileRow;
@@ -43,7 +45,7 @@ public final class FileCodec {
         row.hasModifiedSeconds()
             ? Optional.of(Instant.ofEpochSecond(row.getModifiedSeconds(), row.getModifiedNanos()))
             : Optional.empty(),
-        row.hasMode() ? Optional.of(row.getMode()) : Optional.empty(),
+        optional(row.hasMode(), row.getMode()),
         row.getSparse());
   }
 }

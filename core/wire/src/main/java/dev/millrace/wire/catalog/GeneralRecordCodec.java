@@ -1,5 +1,7 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.RecordChange;
@@ -8,7 +10,6 @@ import dev.millrace.wire.proto.Answer;
 import dev.millrace.wire.proto.Command;
 import dev.millrace.wire.proto.Query;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /// Converts the catalog's general-purpose key-value records, and the commands and queries for them,
@@ -68,7 +69,7 @@ final class GeneralRecordCodec {
     return new CatalogQuery.ListRecords(
         message.getKind(),
         message.getPrefix(),
-        message.hasAfter() ? Optional.of(message.getAfter()) : Optional.empty(),
+        optional(message.hasAfter(), message.getAfter()),
         message.getLimit());
   }
 
@@ -81,7 +82,7 @@ final class GeneralRecordCodec {
         row.hasExpectedRevision()
             ? OptionalLong.of(row.getExpectedRevision())
             : OptionalLong.empty(),
-        row.hasValue() ? Optional.of(ValueCodec.read(row.getValue())) : Optional.empty(),
+        optional(row.hasValue(), row.getValue(), ValueCodec::read),
         0);
   }
 

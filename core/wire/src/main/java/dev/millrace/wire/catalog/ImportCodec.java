@@ -1,5 +1,7 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ImportOrder;
 import dev.millrace.model.ImportOrigin;
@@ -9,7 +11,6 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.wire.proto.ImportOriginRow;
 import dev.millrace.wire.proto.ObjectCommandRow;
-import java.util.Optional;
 
 /// Converts the catalog commands that import from another S3 server, and the record of where an
 /// imported version came from, to and from Protocol Buffers messages.
@@ -78,9 +79,7 @@ final class ImportCodec {
             row.getSource(),
             row.getVersionId(),
             row.getModifiedMillis(),
-            row.hasCurrent()
-                ? Optional.of(ValueCodec.versionId(row.getCurrent()))
-                : Optional.empty());
+            optional(row.hasCurrent(), row.getCurrent(), ValueCodec::versionId));
     return row.hasStored()
         ? new ObjectCommand.ImportObject(
             bucket, key, id, order, ValueCodec.read(row.getStored()), row.getExactLock())

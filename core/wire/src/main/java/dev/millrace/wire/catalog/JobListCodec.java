@@ -1,5 +1,7 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
@@ -21,9 +23,10 @@ public final class JobListCodec {
             answer.setJobs(jobs);
           },
           answer ->
-              answer.getJobs().hasCounts()
-                  ? Optional.of(fromProto(answer.getJobs().getCounts()))
-                  : Optional.empty());
+              optional(
+                  answer.getJobs().hasCounts(),
+                  answer.getJobs().getCounts(),
+                  JobListCodec::fromProto));
 
   private JobListCodec() {}
 
@@ -46,10 +49,8 @@ public final class JobListCodec {
   }
 
   static CatalogQuery<?> read(Query.ListJobs message) {
-    Optional<JobId> before =
-        message.hasBefore() ? Optional.of(ValueCodec.jobId(message.getBefore())) : Optional.empty();
-    Optional<String> owner =
-        message.hasOwner() ? Optional.of(message.getOwner()) : Optional.empty();
+    Optional<JobId> before = optional(message.hasBefore(), message.getBefore(), ValueCodec::jobId);
+    Optional<String> owner = optional(message.hasOwner(), message.getOwner());
     return switch (message.getWantedCase()) {
       case WANTED_NOT_SET -> new CatalogQuery.ListJobs(before, message.getLimit());
       case UNFINISHED ->

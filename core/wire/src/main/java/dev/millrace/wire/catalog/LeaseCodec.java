@@ -1,15 +1,13 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
 import dev.millrace.model.cluster.Lease;
 import dev.millrace.wire.proto.Answer;
 import dev.millrace.wire.proto.DutyLeaseRow;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /// Encodes a lease, which records who holds a role such as that of the primary balancer. The same
 /// form is used in the Raft log, the catalog's tables and responses.
@@ -28,19 +26,14 @@ public final class LeaseCodec {
 
   /// Reads what [#write] wrote.
   ///
-  /// @throws MillraceException CORRUPT_CATALOG
+  /// @throws dev.millrace.base.MillraceException CORRUPT_CATALOG
   public static Lease read(byte[] bytes) {
-    try {
-      DutyLeaseRow row = DutyLeaseRow.parseFrom(bytes);
-      return new Lease(
-          row.getName(),
-          row.getEpoch(),
-          row.hasHolder() ? Optional.of(row.getHolder()) : Optional.empty(),
-          Duration.ofMillis(row.getLengthMillis()));
-    } catch (InvalidProtocolBufferException e) {
-      throw new MillraceException(
-          ErrorCode.CORRUPT_CATALOG, "catalog: a lease is damaged: see 'millrace help catalog'", e);
-    }
+    DutyLeaseRow row = ValueCodec.parse(DutyLeaseRow.parser(), bytes, "a lease is damaged");
+    return new Lease(
+        row.getName(),
+        row.getEpoch(),
+        optional(row.hasHolder(), row.getHolder()),
+        Duration.ofMillis(row.getLengthMillis()));
   }
 
   static ByteString field(Lease lease) {

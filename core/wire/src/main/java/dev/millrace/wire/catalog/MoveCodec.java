@@ -1,5 +1,7 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
@@ -82,7 +84,7 @@ final class MoveCodec {
           newest,
           ValueCodec.versionId(row.getCopy()),
           ValueCodec.versionId(row.getMarker()),
-          row.hasShortfall() ? Optional.of(ValueCodec.read(row.getShortfall())) : Optional.empty());
+          optional(row.hasShortfall(), row.getShortfall(), ValueCodec::read));
     }
     return new KeyMove.Whole(
         from,

@@ -1,5 +1,7 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.catalog.Amendment;
@@ -7,7 +9,6 @@ import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.wire.proto.Answer;
 import dev.millrace.wire.proto.ObjectCommandRow;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /// Converts the catalog commands for S3 features ([ObjectCommand]) and their results to and from
@@ -152,16 +153,16 @@ final class ObjectCommandCodec {
         ValueCodec.versionId(row.getId()),
         ValueCodec.read(row.getStored()),
         read(row.getCondition()),
-        row.hasSource() ? Optional.of(ValueCodec.read(row.getSource())) : Optional.empty(),
+        optional(row.hasSource(), row.getSource(), ValueCodec::read),
         row.getRestores());
   }
 
   private static ObjectCondition read(ObjectCommandRow.Condition row) {
     return new ObjectCondition(
-        row.hasMatch() ? Optional.of(row.getMatch()) : Optional.empty(),
-        row.hasNoneMatch() ? Optional.of(row.getNoneMatch()) : Optional.empty(),
-        row.hasSizeBytes() ? Optional.of(row.getSizeBytes()) : Optional.empty(),
-        row.hasModifiedSeconds() ? Optional.of(row.getModifiedSeconds()) : Optional.empty());
+        optional(row.hasMatch(), row.getMatch()),
+        optional(row.hasNoneMatch(), row.getNoneMatch()),
+        optional(row.hasSizeBytes(), row.getSizeBytes()),
+        optional(row.hasModifiedSeconds(), row.getModifiedSeconds()));
   }
 
   private static Amendment read(ObjectCommandRow.Amend row) {
@@ -171,9 +172,10 @@ final class ObjectCommandCodec {
       case LEGAL_HOLD -> new Amendment.LegalHold(row.getLegalHold());
       case RETAIN ->
           new Amendment.Retain(
-              row.getRetain().hasRetention()
-                  ? Optional.of(DetailsCodec.read(row.getRetain().getRetention()))
-                  : Optional.empty(),
+              optional(
+                  row.getRetain().hasRetention(),
+                  row.getRetain().getRetention(),
+                  DetailsCodec::read),
               row.getRetain().getBypassGovernance());
       case KIND_NOT_SET -> throw ValueCodec.newerReleaseError("a change to a version");
     };

@@ -1,5 +1,7 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Overwrite;
@@ -9,7 +11,6 @@ import dev.millrace.model.catalog.CatalogCommand.ReplaceOutputs;
 import dev.millrace.model.catalog.OutputRemoval;
 import dev.millrace.wire.proto.Command;
 import dev.millrace.wire.proto.OverwriteRow;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Converts the catalog commands that publish and remove a job's output files to and from Protocol
@@ -22,7 +23,7 @@ final class OutputsCodec {
         Command.PublishFiles.newBuilder().setId(ValueCodec.write(publish.id().value()));
     publish.files().forEach(file -> message.addFiles(message(file)));
     publish.removals().forEach(removal -> message.addRemovals(message(removal)));
-    publish.nodes().forEach(node -> message.addNodes(ValueCodec.write(node.value())));
+    message.addAllNodes(ValueCodec.writeNodes(publish.nodes()));
     VolunteerCodec.write(publish.volunteers()).ifPresent(message::setVolunteers);
     message.addAllNotes(publish.notes());
     return message.setHistory(HistoryCodec.field(publish.history())).build();
@@ -40,7 +41,7 @@ final class OutputsCodec {
     return new PublishFiles(
         ValueCodec.jobId(publish.getId()),
         publish.getFilesList().stream().map(OutputsCodec::fromProto).toList(),
-        publish.getNodesList().stream().map(ValueCodec::nodeId).toList(),
+        ValueCodec.readNodes(publish.getNodesList()),
         HistoryCodec.read(publish.getHistory()),
         VolunteerCodec.read(publish.getVolunteers()),
         publish.getNotesList(),
@@ -67,8 +68,8 @@ final class OutputsCodec {
             .filter(mode -> mode.word().equals(row.getMode()))
             .findAny()
             .orElseThrow(() -> ValueCodec.newerReleaseError("a job's overwrite policy")),
-        row.hasCutoff() ? Optional.of(row.getCutoff()) : Optional.empty(),
-        row.hasRerunOf() ? Optional.of(ValueCodec.jobId(row.getRerunOf())) : Optional.empty());
+        optional(row.hasCutoff(), row.getCutoff()),
+        optional(row.hasRerunOf(), row.getRerunOf(), ValueCodec::jobId));
   }
 
   private static Command.PublishFiles.File.Builder message(PublishedFile file) {

@@ -1,5 +1,7 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.SandboxLevel;
 import dev.millrace.model.BucketName;
@@ -27,12 +29,29 @@ import dev.millrace.wire.proto.JobOwnerRow;
 import dev.millrace.wire.proto.LimitsRow;
 import dev.millrace.wire.proto.PriorityRow;
 import dev.millrace.wire.proto.ProgramRow;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 
 /// Converts a job's program, options, limits and failures to and from Protocol Buffers messages.
 /// The generated message classes have names that end in `Row`. Reading throws the same exceptions
 /// as [ValueCodec], for example if a message has a value that only a newer release understands.
 public final class ProgramCodec {
+  /// `EXACT` is stored as `NONE` with a flag.
+  private static final EnumCodec<Cut.Unit, CutUnitRow> UNITS =
+      new EnumCodec<>(
+          "how a job's input is cut",
+          EnumSet.complementOf(EnumSet.of(Cut.Unit.EXACT)),
+          "CUT_UNIT_",
+          CutUnitRow::valueOf);
+
+  private static final EnumCodec<FailureKind, FailureKindRow> FAILURE_KINDS =
+      new EnumCodec<>(
+          "the kind of a task's failure",
+          List.of(FailureKind.values()),
+          "FAILURE_KIND_",
+          FailureKindRow::valueOf);
+
   private ProgramCodec() {}
 
   public static ProgramRow write(Program program) {
@@ -101,11 +120,9 @@ public final class ProgramCodec {
         .withOutputExtension(row.getOutputExtension())
         .withCallGroup(row.getCallGroup())
         .withRows(row.getRows())
-        .withStep(row.hasStep() ? Optional.of(StepCodec.read(row.getStep())) : Optional.empty())
+        .withStep(optional(row.hasStep(), row.getStep(), StepCodec::read))
         .withEnvironmentArchive(
-            row.hasEnvironmentArchive()
-                ? Optional.of(ValueCodec.read(row.getEnvironmentArchive()))
-                : Optional.empty())
+            optional(row.hasEnvironmentArchive(), row.getEnvironmentArchive(), ValueCodec::read))
         .withVariables(row.getEnvironmentList())
         .withOkStatuses(row.getOkStatusesList());
   }
@@ -140,22 +157,12 @@ public final class ProgramCodec {
   }
 
   private static ProgramRow.Executable message(Program.Executable executable) {
+    boolean exact = executable.cut().unit() == Cut.Unit.EXACT;
     ProgramRow.Executable.Builder row =
         ProgramRow.Executable.newBuilder()
             .setCommand(executable.command())
-            .setUnit(
-                switch (executable.cut().unit()) {
-                  case BYTES -> CutUnitRow.CUT_UNIT_BYTES;
-                  case LINES -> CutUnitRow.CUT_UNIT_LINES;
-                  case RECORDS -> CutUnitRow.CUT_UNIT_RECORDS;
-                  case WHOLE -> CutUnitRow.CUT_UNIT_WHOLE;
-                  case AUTO -> CutUnitRow.CUT_UNIT_AUTO;
-                  case CSV -> CutUnitRow.CUT_UNIT_CSV;
-                  case FASTA -> CutUnitRow.CUT_UNIT_FASTA;
-                  case FASTQ -> CutUnitRow.CUT_UNIT_FASTQ;
-                  case NONE, EXACT -> CutUnitRow.CUT_UNIT_NONE;
-                })
-            .setExact(executable.cut().unit() == Cut.Unit.EXACT)
+            .setUnit(UNITS.write(exact ? Cut.Unit.NONE : executable.cut().unit()))
+            .setExact(exact)
             .setHeaderLines(executable.cut().headerLines())
             .setRecordEnd(executable.cut().recordEnd())
             .setRecordStart(executable.cut().recordStart())
@@ -195,29 +202,16 @@ public final class ProgramCodec {
   }
 
   private static Program.Executable fromProto(ProgramRow.Executable row) {
-    Cut.Unit unit =
-        switch (row.getUnit()) {
-          case CUT_UNIT_BYTES -> Cut.Unit.BYTES;
-          case CUT_UNIT_LINES -> Cut.Unit.LINES;
-          case CUT_UNIT_RECORDS -> Cut.Unit.RECORDS;
-          case CUT_UNIT_WHOLE -> Cut.Unit.WHOLE;
-          case CUT_UNIT_AUTO -> Cut.Unit.AUTO;
-          case CUT_UNIT_CSV -> Cut.Unit.CSV;
-          case CUT_UNIT_FASTA -> Cut.Unit.FASTA;
-          case CUT_UNIT_FASTQ -> Cut.Unit.FASTQ;
-          case CUT_UNIT_NONE -> row.getExact() ? Cut.Unit.EXACT : Cut.Unit.NONE;
-          case CUT_UNIT_UNSPECIFIED, UNRECOGNIZED ->
-              throw ValueCodec.newerReleaseError("how a job's input is cut");
-        };
+    Cut.Unit unit = UNITS.read(row.getUnit());
     return new Program.Executable(
         row.getCommand(),
         new Cut(
-            unit,
+            unit == Cut.Unit.NONE && row.getExact() ? Cut.Unit.EXACT : unit,
             row.getHeaderLines(),
             row.getRecordEnd(),
             row.getRecordStart(),
             row.getRecordLines()),
-        row.hasReduce() ? Optional.of(row.getReduce()) : Optional.empty(),
+        optional(row.hasReduce(), row.getReduce()),
         row.getFiles(),
         row.getShippedList().stream()
             .map(shipped -> new Shipped(shipped.getName(), ValueCodec.read(shipped.getContent())))
@@ -263,7 +257,7 @@ public final class ProgramCodec {
         priority,
         row.getVolunteers() ? verification : VolunteerUse.NONE,
         sandbox(row),
-        row.hasOverwrite() ? Optional.of(OutputsCodec.read(row.getOverwrite())) : Optional.empty());
+        optional(row.hasOverwrite(), row.getOverwrite(), OutputsCodec::read));
   }
 
   private static Optional<JobSandbox> sandbox(JobOptionsRow row) {
@@ -314,13 +308,7 @@ public final class ProgramCodec {
             .setNode(ValueCodec.write(failure.node().value()))
             .setInputOffset(failure.inputOffset())
             .setInputBytes(failure.inputBytes())
-            .setKind(
-                switch (failure.kind()) {
-                  case LOST -> FailureKindRow.FAILURE_KIND_LOST;
-                  case PROGRAM -> FailureKindRow.FAILURE_KIND_PROGRAM;
-                  case LIMIT -> FailureKindRow.FAILURE_KIND_LIMIT;
-                  case FINAL -> FailureKindRow.FAILURE_KIND_FINAL;
-                })
+            .setKind(FAILURE_KINDS.write(failure.kind()))
             .setMessage(failure.message())
             .setLog(failure.log());
     failure.errorInfo().ifPresent(info -> row.setErrorInfo(write(info)));
@@ -339,22 +327,14 @@ public final class ProgramCodec {
   }
 
   static TaskFailure read(FailureRow row) {
-    FailureKind kind =
-        switch (row.getKind()) {
-          case FAILURE_KIND_LOST -> FailureKind.LOST;
-          case FAILURE_KIND_PROGRAM -> FailureKind.PROGRAM;
-          case FAILURE_KIND_LIMIT -> FailureKind.LIMIT;
-          case FAILURE_KIND_FINAL -> FailureKind.FINAL;
-          case FAILURE_KIND_UNSPECIFIED, UNRECOGNIZED ->
-              throw ValueCodec.newerReleaseError("the kind of a task's failure");
-        };
+
     return new TaskFailure(
         new TaskId(row.getStage(), row.getTask()),
         row.getAttempt(),
         ValueCodec.nodeId(row.getNode()),
         row.getInputOffset(),
         row.getInputBytes(),
-        kind,
+        FAILURE_KINDS.read(row.getKind()),
         row.getMessage(),
         row.getLog(),
         errorInfo(row.getErrorInfo()));

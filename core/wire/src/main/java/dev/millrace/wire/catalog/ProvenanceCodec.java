@@ -1,11 +1,12 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import com.google.protobuf.ByteString;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Id128;
 import dev.millrace.model.AnswerParts;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.RecordedResult;
@@ -13,7 +14,6 @@ import dev.millrace.model.Sha256;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.wire.proto.Command;
-import dev.millrace.wire.proto.Id;
 import dev.millrace.wire.proto.PartsRow;
 import dev.millrace.wire.proto.ProvenanceRow;
 import dev.millrace.wire.proto.ResultRow;
@@ -46,7 +46,7 @@ public final class ProvenanceCodec {
     provenance.reusedFrom().ifPresent(job -> row.setReusedFrom(ValueCodec.write(job.value())));
     provenance.tookFrom().ifPresent(job -> row.setTookFrom(ValueCodec.write(job.value())));
     VolunteerCodec.write(provenance.volunteers()).ifPresent(row::setVolunteers);
-    return row.addAllNodes(nodes(provenance.nodes()))
+    return row.addAllNodes(ValueCodec.writeNodes(provenance.nodes()))
         .addAllNotLimited(provenance.notLimited())
         .addAllNotes(provenance.notes())
         .build();
@@ -56,9 +56,9 @@ public final class ProvenanceCodec {
     return new Provenance(
         digest(row.getProgram()),
         row.getResult().isEmpty() ? Optional.empty() : Optional.of(digest(row.getResult())),
-        row.hasReusedFrom() ? Optional.of(ValueCodec.jobId(row.getReusedFrom())) : Optional.empty(),
-        row.hasTookFrom() ? Optional.of(ValueCodec.jobId(row.getTookFrom())) : Optional.empty(),
-        nodesOf(row.getNodesList()),
+        optional(row.hasReusedFrom(), row.getReusedFrom(), ValueCodec::jobId),
+        optional(row.hasTookFrom(), row.getTookFrom(), ValueCodec::jobId),
+        ValueCodec.readNodes(row.getNodesList()),
         row.getNotLimitedList(),
         VolunteerCodec.read(row.getVolunteers()),
         row.getNotesList());
@@ -83,7 +83,7 @@ public final class ProvenanceCodec {
         ValueCodec.versionId(reuse.getVersionId()),
         new BucketName(reuse.getBucket()),
         new ObjectKey(reuse.getKey()),
-        reuse.hasOwner() ? Optional.of(ProgramCodec.read(reuse.getOwner())) : Optional.empty());
+        optional(reuse.hasOwner(), reuse.getOwner(), ProgramCodec::read));
   }
 
   /// Encodes a row of the `results` table.
@@ -97,7 +97,7 @@ public final class ProvenanceCodec {
             .setJob(ValueCodec.write(result.job().value()))
             .setProgram(ProgramCodec.write(result.program()))
             .setProgramDigest(ValueCodec.write(result.programDigest().value()))
-            .addAllNodes(nodes(result.nodes()));
+            .addAllNodes(ValueCodec.writeNodes(result.nodes()));
     // The result is either a single object, or several files under a common prefix.
     switch (result.location()) {
       case RecordedResult.One one -> row.setAnswer(ValueCodec.write(one.version()));
@@ -143,7 +143,7 @@ public final class ProvenanceCodec {
         ValueCodec.jobId(row.getJob()),
         ProgramCodec.read(row.getProgram()),
         digest(row.getProgramDigest()),
-        nodesOf(row.getNodesList()),
+        ValueCodec.readNodes(row.getNodesList()),
         location(row));
   }
 
@@ -185,7 +185,7 @@ public final class ProvenanceCodec {
     return new AnswerParts(
         digest(row.getKin()),
         row.getGroupsList().stream().map(ProvenanceCodec::fromProto).toList(),
-        row.hasApart() ? Optional.of(ValueCodec.read(row.getApart())) : Optional.empty());
+        optional(row.hasApart(), row.getApart(), ValueCodec::read));
   }
 
   private static AnswerParts.Group fromProto(PartsRow.Group row) {
@@ -218,13 +218,5 @@ public final class ProvenanceCodec {
       throw ValueCodec.corrupt("a digest has " + bytes.size() + " bytes", /* cause= */ null);
     }
     return new Sha256(Bytes.copyOf(bytes.toByteArray()));
-  }
-
-  public static List<Id> nodes(List<NodeId> nodes) {
-    return nodes.stream().map(node -> ValueCodec.write(node.value())).toList();
-  }
-
-  public static List<NodeId> nodesOf(List<Id> rows) {
-    return rows.stream().map(ValueCodec::nodeId).toList();
   }
 }

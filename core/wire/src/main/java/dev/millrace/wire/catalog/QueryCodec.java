@@ -1,16 +1,16 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.JobId;
-import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.TaskId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.wire.proto.ChunkList;
 import dev.millrace.wire.proto.Id;
 import dev.millrace.wire.proto.Query;
-import dev.millrace.wire.proto.TaskPlace;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,7 +46,10 @@ public final class QueryCodec {
               Query.GetVersion.newBuilder()
                   .setRef(ValueCodec.write(locate.ref()))
                   .setWithVolumes(true));
-      case CatalogQuery.ListObjects list -> message.setListObjects(message(list));
+      case CatalogQuery.ListObjects list -> {
+        message.setListObjects(CallValueCodec.write(list.request()));
+        list.asOf().ifPresent(position -> message.getListObjectsBuilder().setAsOf(position));
+      }
       case CatalogQuery.GetVolume get ->
           message.setGetVolume(Query.GetVolume.newBuilder().setId(get.id().value()));
       case CatalogQuery.ListVolumes list -> {
@@ -56,16 +59,16 @@ public final class QueryCodec {
       }
       case CatalogQuery.ListGarbage list -> {
         Query.ListGarbage.Builder garbage = Query.ListGarbage.newBuilder().setLimit(list.limit());
-        list.after().ifPresent(chunk -> garbage.setAfter(CallValueCodec.chunks(List.of(chunk))));
+        list.after().ifPresent(chunk -> garbage.setAfter(ValueCodec.writeChunks(List.of(chunk))));
         message.setListGarbage(garbage);
       }
       case CatalogQuery.ListChunks list ->
           message.setListChunks(
               Query.ListChunks.newBuilder()
                   .setVolume(list.volume().value())
-                  .setAfter(CallValueCodec.chunks(list.after().stream().toList())));
+                  .setAfter(ValueCodec.writeChunks(list.after().stream().toList())));
       case CatalogQuery.KnownChunks known ->
-          message.setKnownChunks(CallValueCodec.chunks(known.chunks()));
+          message.setKnownChunks(ValueCodec.writeChunks(known.chunks()));
       case CatalogQuery.CountStaleCommands _ ->
           message.setCountStaleCommands(Query.CountStaleCommands.getDefaultInstance());
       case CatalogQuery.ListLeases _ ->
@@ -83,9 +86,7 @@ public final class QueryCodec {
               Query.GetHistory.newBuilder().setId(id(get.id())).setFrom(get.from()));
       case CatalogQuery.GetTasks get -> {
         Query.GetTasks.Builder tasks = Query.GetTasks.newBuilder().setId(id(get.id()));
-        get.after()
-            .ifPresent(task ->
-                tasks.setAfter(TaskPlace.newBuilder().setStage(task.stage()).setTask(task.task())));
+        get.after().ifPresent(task -> tasks.setAfter(ValueCodec.write(task)));
         message.setGetTasks(tasks);
       }
       case CatalogQuery.FindResult find ->
@@ -128,22 +129,6 @@ public final class QueryCodec {
     return message.build();
   }
 
-  /// Encodes a listing. `asOf` asks for the versions that were current at an earlier position in
-  /// the commit order.
-  static Query.ListObjects message(CatalogQuery.ListObjects list) {
-    ListRequest request = list.request();
-    Query.ListObjects.Builder message =
-        Query.ListObjects.newBuilder()
-            .setBucket(request.bucket().value())
-            .setPrefix(request.prefix())
-            .setDelimiter(request.delimiter())
-            .setAllVersions(request.allVersions())
-            .setLimit(request.limit());
-    request.after().map(CallValueCodec::write).ifPresent(message::setAfter);
-    list.asOf().ifPresent(message::setAsOf);
-    return message.build();
-  }
-
   private static Id id(JobId job) {
     return ValueCodec.write(job.value());
   }
@@ -155,9 +140,10 @@ public final class QueryCodec {
       case GET_REGISTRY -> new CatalogQuery.GetRegistry();
       case LIST_BUCKETS ->
           new CatalogQuery.ListBuckets(
-              message.getListBuckets().hasAfter()
-                  ? Optional.of(new BucketName(message.getListBuckets().getAfter()))
-                  : Optional.empty());
+              optional(
+                  message.getListBuckets().hasAfter(),
+                  message.getListBuckets().getAfter(),
+                  BucketName::new));
       case GET_VERSION -> {
         ObjectRef ref = ValueCodec.read(message.getGetVersion().getRef());
         yield message.getGetVersion().getWithVolumes()
@@ -166,23 +152,26 @@ public final class QueryCodec {
       }
       case LIST_OBJECTS ->
           new CatalogQuery.ListObjects(
-              fromProto(message.getListObjects()),
-              message.getListObjects().hasAsOf()
-                  ? Optional.of(message.getListObjects().getAsOf())
-                  : Optional.empty());
+              CallValueCodec.read(message.getListObjects()),
+              optional(message.getListObjects().hasAsOf(), message.getListObjects().getAsOf()));
       case GET_VOLUME -> new CatalogQuery.GetVolume(new VolumeId(message.getGetVolume().getId()));
       case LIST_VOLUMES ->
           new CatalogQuery.ListVolumes(
-              message.getListVolumes().hasAfter()
-                  ? Optional.of(new VolumeId(message.getListVolumes().getAfter()))
-                  : Optional.empty());
-      case LIST_GARBAGE -> garbage(message.getListGarbage());
+              optional(
+                  message.getListVolumes().hasAfter(),
+                  message.getListVolumes().getAfter(),
+                  VolumeId::new));
+      case LIST_GARBAGE -> {
+        Query.ListGarbage list = message.getListGarbage();
+        yield new CatalogQuery.ListGarbage(
+            optional(list.hasAfter(), list.getAfter(), QueryCodec::onlyChunk), list.getLimit());
+      }
       case LIST_CHUNKS ->
           new CatalogQuery.ListChunks(
               new VolumeId(message.getListChunks().getVolume()),
-              CallValueCodec.chunks(message.getListChunks().getAfter()).stream().findFirst());
+              ValueCodec.readChunks(message.getListChunks().getAfter()).stream().findFirst());
       case KNOWN_CHUNKS ->
-          new CatalogQuery.KnownChunks(CallValueCodec.chunks(message.getKnownChunks()));
+          new CatalogQuery.KnownChunks(ValueCodec.readChunks(message.getKnownChunks()));
       case COUNT_STALE_COMMANDS -> new CatalogQuery.CountStaleCommands();
       case LIST_LEASES -> new CatalogQuery.ListLeases();
       case GET_JOB -> new CatalogQuery.GetJob(ValueCodec.jobId(message.getGetJob().getId()));
@@ -194,18 +183,17 @@ public final class QueryCodec {
         Query.GetTasks get = message.getGetTasks();
         yield new CatalogQuery.GetTasks(
             ValueCodec.jobId(get.getId()),
-            get.hasAfter()
-                ? Optional.of(new TaskId(get.getAfter().getStage(), get.getAfter().getTask()))
-                : Optional.empty());
+            optional(get.hasAfter(), get.getAfter(), ValueCodec::read));
       }
       case FIND_RESULT ->
           new CatalogQuery.FindResult(ProvenanceCodec.digest(message.getFindResult().getResult()));
       case FIND_KIN ->
           new CatalogQuery.FindReusableJobs(
               ProvenanceCodec.digest(message.getFindKin().getKin()),
-              message.getFindKin().hasBefore()
-                  ? Optional.of(ValueCodec.jobId(message.getFindKin().getBefore()))
-                  : Optional.empty());
+              optional(
+                  message.getFindKin().hasBefore(),
+                  message.getFindKin().getBefore(),
+                  ValueCodec::jobId));
       case JOBS_IN_USE ->
           new CatalogQuery.JobsInUse(
               message.getJobsInUse().getJobsList().stream().map(ValueCodec::jobId).toList());
@@ -216,12 +204,11 @@ public final class QueryCodec {
         yield new CatalogQuery.FindAcls(
             new BucketName(find.getBucket()),
             find.getPrefix(),
-            find.hasAfter() ? Optional.of(ValueCodec.read(find.getAfter())) : Optional.empty());
+            optional(find.hasAfter(), find.getAfter(), ValueCodec::read));
       }
       case VERSIONS_TO_REWRAP -> {
         Query.VersionsToRewrap old = message.getVersionsToRewrap();
-        Optional<ObjectRef> after =
-            old.hasAfter() ? Optional.of(ValueCodec.read(old.getAfter())) : Optional.empty();
+        Optional<ObjectRef> after = optional(old.hasAfter(), old.getAfter(), ValueCodec::read);
         yield new CatalogQuery.VersionsToRewrap(old.getMasterKeyNumber(), after, old.getLimit());
       }
       case LAST_SEQUENCE -> new CatalogQuery.LastSequence();
@@ -234,30 +221,13 @@ public final class QueryCodec {
     };
   }
 
-  /// Decodes the query for a page of *garbage*, the chunks whose bytes can be freed. The chunk
-  /// after which the page begins is encoded as a list with exactly one element.
-  private static CatalogQuery.ListGarbage garbage(Query.ListGarbage message) {
-    Optional<ChunkId> after = Optional.empty();
-    if (message.hasAfter()) {
-      List<ChunkId> chunks = CallValueCodec.chunks(message.getAfter());
-      if (chunks.size() != 1) {
-        throw ValueCodec.corrupt(
-            "a page of garbage begins after " + chunks.size() + " chunks", /* cause= */ null);
-      }
-      after = Optional.of(chunks.getFirst());
+  /// Decodes the chunk after which a page of garbage begins, which is a list with one element.
+  private static ChunkId onlyChunk(ChunkList message) {
+    List<ChunkId> chunks = ValueCodec.readChunks(message);
+    if (chunks.size() != 1) {
+      throw ValueCodec.corrupt(
+          "a page of garbage begins after " + chunks.size() + " chunks", /* cause= */ null);
     }
-    return new CatalogQuery.ListGarbage(after, message.getLimit());
-  }
-
-  static ListRequest fromProto(Query.ListObjects message) {
-    return new ListRequest(
-        new BucketName(message.getBucket()),
-        message.getPrefix(),
-        message.getDelimiter(),
-        message.getAllVersions(),
-        message.hasAfter()
-            ? Optional.of(CallValueCodec.read(message.getAfter()))
-            : Optional.empty(),
-        message.getLimit());
+    return chunks.getFirst();
   }
 }

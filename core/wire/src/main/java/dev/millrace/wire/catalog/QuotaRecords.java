@@ -1,5 +1,7 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import com.google.protobuf.Parser;
 import dev.millrace.base.Bytes;
 import dev.millrace.model.catalog.CatalogQuery.GetRecord;
@@ -109,8 +111,8 @@ public record QuotaRecords(Function<GetRecord, Optional<StoredRecord>> reader) {
   public static Quota readQuota(Bytes value) {
     QuotaRow row = parse(QuotaRow.parser(), value);
     return new Quota(
-        row.hasSizeBytes() ? Optional.of(row.getSizeBytes()) : Optional.empty(),
-        row.hasFiles() ? Optional.of(row.getFiles()) : Optional.empty(),
+        optional(row.hasSizeBytes(), row.getSizeBytes()),
+        optional(row.hasFiles(), row.getFiles()),
         row.getAccountId(),
         row.getAccountName());
   }

@@ -117,14 +117,14 @@ record ResultEncoding<R>(
   static final ResultEncoding<List<ChunkId>> CHUNKS =
       new ResultEncoding<>(
           Answer.KindCase.CHUNKS,
-          (answer, chunks) -> answer.setChunks(CallValueCodec.chunks(chunks)),
-          answer -> List.copyOf(CallValueCodec.chunks(answer.getChunks())));
+          (answer, chunks) -> answer.setChunks(ValueCodec.writeChunks(chunks)),
+          answer -> List.copyOf(ValueCodec.readChunks(answer.getChunks())));
 
   static final ResultEncoding<Set<ChunkId>> CHUNK_SET =
       new ResultEncoding<>(
           Answer.KindCase.CHUNKS,
-          (answer, chunks) -> answer.setChunks(CallValueCodec.chunks(new TreeSet<>(chunks))),
-          answer -> Set.copyOf(CallValueCodec.chunks(answer.getChunks())));
+          (answer, chunks) -> answer.setChunks(ValueCodec.writeChunks(new TreeSet<>(chunks))),
+          answer -> Set.copyOf(ValueCodec.readChunks(answer.getChunks())));
 
   static final ResultEncoding<Set<JobId>> JOB_IDS =
       new ResultEncoding<>(

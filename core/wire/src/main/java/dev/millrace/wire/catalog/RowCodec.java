@@ -1,5 +1,7 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.millrace.base.Id128;
 import dev.millrace.model.Bucket;
@@ -15,7 +17,6 @@ import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
-import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectVersion;
@@ -27,9 +28,8 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.proto.BucketRow;
+import dev.millrace.wire.proto.ChunkList;
 import dev.millrace.wire.proto.DetailsRow;
-import dev.millrace.wire.proto.HeldRow;
-import dev.millrace.wire.proto.Id;
 import dev.millrace.wire.proto.JobFilesRow;
 import dev.millrace.wire.proto.JobRow;
 import dev.millrace.wire.proto.JobSpecRow;
@@ -38,7 +38,6 @@ import dev.millrace.wire.proto.TaskRow;
 import dev.millrace.wire.proto.VersionRow;
 import dev.millrace.wire.proto.VolumeRow;
 import dev.millrace.wire.proto.VolumeState;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -51,6 +50,16 @@ import java.util.TreeMap;
 /// from that message. `write` produces the bytes, and a method named after the type, such as
 /// `bucket` or `job`, reads them.
 public final class RowCodec {
+  static final EnumCodec<JobState, JobStateRow> JOB_STATES =
+      new EnumCodec<>(
+          "a job's state", List.of(JobState.values()), "JOB_STATE_", JobStateRow::valueOf);
+  private static final EnumCodec<Volume.State, VolumeState> VOLUME_STATES =
+      new EnumCodec<>(
+          "a volume's state",
+          List.of(Volume.State.values()),
+          "VOLUME_STATE_",
+          VolumeState::valueOf);
+
   private RowCodec() {}
 
   public static byte[] write(Bucket bucket) {
@@ -141,8 +150,7 @@ public final class RowCodec {
 
   public static ObjectVersion fromProto(BucketName bucket, ObjectKey key, VersionRow row) {
     VersionId id = new VersionId(new Id128(row.getIdHigh(), row.getIdLow()));
-    Optional<ImportOrigin> origin =
-        row.hasOrigin() ? Optional.of(ImportCodec.read(row.getOrigin())) : Optional.empty();
+    Optional<ImportOrigin> origin = optional(row.hasOrigin(), row.getOrigin(), ImportCodec::read);
     if (row.getDeleteMarker()) {
       return new DeleteMarker(
           bucket, key, id, row.getSequence(), row.getCreatedMillis(), row.getNullVersion(), origin);
@@ -160,7 +168,7 @@ public final class RowCodec {
             content,
             ValueCodec.read(row.getKey()),
             row.getMetadataMap(),
-            row.hasProducer() ? Optional.of(ValueCodec.jobId(row.getProducer())) : Optional.empty(),
+            optional(row.hasProducer(), row.getProducer(), ValueCodec::jobId),
             row.hasFile() ? FileCodec.read(row.getFile()) : FileAttributes.NONE,
             row.hasDetails() ? DetailsCodec.read(row.getDetails()) : ObjectDetails.NONE);
     return new StoredVersion(
@@ -189,22 +197,13 @@ public final class RowCodec {
   }
 
   public static VolumeRow message(Volume volume) {
-    VolumeRow.Builder row =
-        VolumeRow.newBuilder()
-            .setId(volume.id().value())
-            .setPolicy(ValueCodec.write(volume.policy()))
-            .setState(
-                switch (volume.state()) {
-                  case OPEN -> VolumeState.VOLUME_STATE_OPEN;
-                  case CLOSED -> VolumeState.VOLUME_STATE_CLOSED;
-                  case LOST -> VolumeState.VOLUME_STATE_LOST;
-                  case SEALED -> VolumeState.VOLUME_STATE_SEALED;
-                })
-            .setEpoch(volume.epoch());
-    for (NodeId member : volume.members()) {
-      row.addMembers(ValueCodec.write(member.value()));
-    }
-    return row.build();
+    return VolumeRow.newBuilder()
+        .setId(volume.id().value())
+        .setPolicy(ValueCodec.write(volume.policy()))
+        .setState(VOLUME_STATES.write(volume.state()))
+        .setEpoch(volume.epoch())
+        .addAllMembers(ValueCodec.writeNodes(volume.members()))
+        .build();
   }
 
   public static Volume volume(byte[] row) {
@@ -212,23 +211,11 @@ public final class RowCodec {
   }
 
   public static Volume fromProto(VolumeRow row) {
-    Volume.State state =
-        switch (row.getState()) {
-          case VOLUME_STATE_OPEN -> Volume.State.OPEN;
-          case VOLUME_STATE_CLOSED -> Volume.State.CLOSED;
-          case VOLUME_STATE_LOST -> Volume.State.LOST;
-          case VOLUME_STATE_SEALED -> Volume.State.SEALED;
-          case VOLUME_STATE_UNSPECIFIED, UNRECOGNIZED ->
-              throw ValueCodec.newerReleaseError("a volume's state");
-        };
-    List<NodeId> members = new ArrayList<>(row.getMembersCount());
-    for (Id member : row.getMembersList()) {
-      members.add(ValueCodec.nodeId(member));
-    }
+    Volume.State state = VOLUME_STATES.read(row.getState());
     return new Volume(
         new VolumeId(row.getId()),
         ValueCodec.read(row.getPolicy()),
-        members,
+        ValueCodec.readNodes(row.getMembersList()),
         state,
         row.getEpoch());
   }
@@ -242,7 +229,7 @@ public final class RowCodec {
         JobRow.newBuilder()
             .setId(ValueCodec.write(job.id().value()))
             .setSpec(message(job.spec()))
-            .setState(message(job.state()))
+            .setState(JOB_STATES.write(job.state()))
             .setCreatedMillis(job.createdMillis())
             .setEndedMillis(job.endedMillis())
             .setSessionKey(ValueCodec.write(job.sessionKey()));
@@ -263,17 +250,15 @@ public final class RowCodec {
     return new Job(
         ValueCodec.jobId(row.getId()),
         fromProto(row.getSpec()),
-        fromProto(row.getState()),
+        JOB_STATES.read(row.getState()),
         row.getCreatedMillis(),
         row.getEndedMillis(),
         ValueCodec.read(row.getSessionKey()),
-        row.hasOutput() ? Optional.of(ValueCodec.versionId(row.getOutput())) : Optional.empty(),
-        row.hasFailure() ? Optional.of(row.getFailure()) : Optional.empty(),
+        optional(row.hasOutput(), row.getOutput(), ValueCodec::versionId),
+        optional(row.hasFailure(), row.getFailure()),
         row.getFailuresList().stream().map(ProgramCodec::read).toList(),
-        row.hasProvenance()
-            ? Optional.of(ProvenanceCodec.fromProto(row.getProvenance()))
-            : Optional.empty(),
-        row.hasFiles() ? Optional.of(fromProto(row.getFiles())) : Optional.empty(),
+        optional(row.hasProvenance(), row.getProvenance(), ProvenanceCodec::fromProto),
+        optional(row.hasFiles(), row.getFiles(), RowCodec::fromProto),
         ProgramCodec.errorInfo(row.getErrorInfo()));
   }
 
@@ -288,29 +273,7 @@ public final class RowCodec {
     return new JobFiles(
         row.getCount(),
         row.getSizeBytes(),
-        row.hasStep() ? Optional.of(StepCodec.read(row.getStep())) : Optional.empty());
-  }
-
-  public static JobStateRow message(JobState state) {
-    return switch (state) {
-      case ACCEPTED -> JobStateRow.JOB_STATE_ACCEPTED;
-      case RUNNING -> JobStateRow.JOB_STATE_RUNNING;
-      case SUCCEEDED -> JobStateRow.JOB_STATE_SUCCEEDED;
-      case FAILED -> JobStateRow.JOB_STATE_FAILED;
-      case CANCELLED -> JobStateRow.JOB_STATE_CANCELLED;
-    };
-  }
-
-  public static JobState fromProto(JobStateRow row) {
-    return switch (row) {
-      case JOB_STATE_ACCEPTED -> JobState.ACCEPTED;
-      case JOB_STATE_RUNNING -> JobState.RUNNING;
-      case JOB_STATE_SUCCEEDED -> JobState.SUCCEEDED;
-      case JOB_STATE_FAILED -> JobState.FAILED;
-      case JOB_STATE_CANCELLED -> JobState.CANCELLED;
-      case JOB_STATE_UNSPECIFIED, UNRECOGNIZED ->
-          throw ValueCodec.newerReleaseError("a job's state");
-    };
+        optional(row.hasStep(), row.getStep(), StepCodec::read));
   }
 
   public static JobSpecRow message(JobSpec spec) {
@@ -336,7 +299,7 @@ public final class RowCodec {
         new BucketName(row.getOutputBucket()),
         new ObjectKey(row.getOutputKey()),
         row.hasOptions() ? ProgramCodec.read(row.getOptions()) : JobOptions.USUAL,
-        row.hasOwner() ? Optional.of(ProgramCodec.read(row.getOwner())) : Optional.empty());
+        optional(row.hasOwner(), row.getOwner(), ProgramCodec::read));
   }
 
   public static byte[] write(TaskResult task) {
@@ -374,31 +337,18 @@ public final class RowCodec {
         ValueCodec.nodeId(row.getNode()),
         row.getElapsedMillis(),
         row.getSlot(),
-        row.hasEvidence() ? Optional.of(VolunteerCodec.read(row.getEvidence())) : Optional.empty());
+        optional(row.hasEvidence(), row.getEvidence(), VolunteerCodec::read));
   }
 
   /// Encodes the chunks of one job input, which the job keeps from being garbage-collected. A chunk
   /// is listed once for each time that it occurs in the input.
   public static byte[] writeHeld(List<ChunkId> chunks) {
-    HeldRow.Builder row = HeldRow.newBuilder();
-    for (ChunkId chunk : chunks) {
-      row.addVolumeNumber(chunk.volumeNumber()).addLocal(chunk.local());
-    }
-    return row.build().toByteArray();
+    return ValueCodec.writeChunks(chunks).toByteArray();
   }
 
-  /// Decodes the result of [#writeHeld]. The row has two parallel lists: each chunk's volume
-  /// number, and its local number within that volume.
-  public static List<ChunkId> held(byte[] bytes) {
-    try {
-      HeldRow row = HeldRow.parseFrom(bytes);
-      List<ChunkId> chunks = new ArrayList<>(row.getLocalCount());
-      for (int i = 0; i < row.getLocalCount(); i++) {
-        chunks.add(new ChunkId(row.getVolumeNumber(i), row.getLocal(i)));
-      }
-      return chunks;
-    } catch (InvalidProtocolBufferException | IndexOutOfBoundsException e) {
-      throw ValueCodec.corrupt("the row of a job's chunks can't be read", e);
-    }
+  /// Decodes the result of [#writeHeld].
+  public static List<ChunkId> held(byte[] row) {
+    return ValueCodec.readChunks(
+        ValueCodec.parse(ChunkList.parser(), row, "the row of a job's chunks can't be read"));
   }
 }

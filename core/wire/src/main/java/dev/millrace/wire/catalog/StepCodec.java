@@ -1,19 +1,16 @@
 package dev.millrace.wire.catalog;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Content;
-import dev.millrace.model.ListPage;
-import dev.millrace.model.ListRequest;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Step;
 import dev.millrace.model.StepResult;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.PublishStep;
 import dev.millrace.model.task.StepReport;
-import dev.millrace.wire.proto.Answer;
 import dev.millrace.wire.proto.Command;
-import dev.millrace.wire.proto.Query;
 import dev.millrace.wire.proto.StepReportRow;
 import dev.millrace.wire.proto.StepResultRow;
 import dev.millrace.wire.proto.StepRow;
@@ -30,23 +27,6 @@ import java.util.stream.Collectors;
 /// count. A small file may instead have its content *inline* in the report.
 public final class StepCodec {
   private StepCodec() {}
-
-  /// Encodes a worker's request to list the files in its step's binds.
-  public static Query.ListObjects writeListRequest(ListRequest request) {
-    return QueryCodec.message(new CatalogQuery.ListObjects(request));
-  }
-
-  public static ListRequest readListRequest(Query.ListObjects message) {
-    return QueryCodec.fromProto(message);
-  }
-
-  public static Answer.Listing writeListPage(ListPage page) {
-    return CallValueCodec.write(page);
-  }
-
-  public static ListPage readListPage(Answer.Listing message) {
-    return CallValueCodec.read(message);
-  }
 
   /// Encodes a step. Protobuf can't tell an absent list from an empty one, so a separate flag says
   /// whether the step replaces the image's entry point. Variables are stored as `NAME=VALUE`.
@@ -92,7 +72,7 @@ public final class StepCodec {
             .map(variable -> variable.split("=", 2))
             .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1])),
         row.getWorkingDirectory(),
-        row.hasStdin() ? Optional.of(ValueCodec.read(row.getStdin())) : Optional.empty(),
+        optional(row.hasStdin(), row.getStdin(), ValueCodec::read),
         row.getBindsList().stream()
             .map(bind ->
                 new Step.Bind(
@@ -186,8 +166,8 @@ public final class StepCodec {
     var report =
         new StepReport(
             row.getExitStatus(),
-            row.hasStdout() ? Optional.of(files.next(row.getStdout())) : Optional.empty(),
-            row.hasStderr() ? Optional.of(files.next(row.getStderr())) : Optional.empty(),
+            optional(row.hasStdout(), row.getStdout(), files::next),
+            optional(row.hasStderr(), row.getStderr(), files::next),
             row.getWrittenList().stream().map(files::next).toList(),
             row.getCopiedList().stream()
                 .map(copy ->
@@ -222,7 +202,7 @@ public final class StepCodec {
           new ObjectKey(row.getKey()),
           ValueCodec.versionId(row.getVersion()),
           row.getSizeBytes(),
-          row.hasMd5() ? Optional.of(row.getMd5()) : Optional.empty(),
+          optional(row.hasMd5(), row.getMd5()),
           row.hasInline() ? ValueCodec.read(row.getInline()) : chunks(row),
           FileCodec.read(row.getAttributes()),
           row.getExtendsMissing());

@@ -22,8 +22,10 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
+import dev.millrace.model.TaskId;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.WrappedKey;
+import dev.millrace.wire.proto.ChunkList;
 import dev.millrace.wire.proto.Id;
 import dev.millrace.wire.proto.InlineRow;
 import dev.millrace.wire.proto.ManifestRow;
@@ -31,12 +33,15 @@ import dev.millrace.wire.proto.ObjectRefRow;
 import dev.millrace.wire.proto.Policy;
 import dev.millrace.wire.proto.ShortfallRow;
 import dev.millrace.wire.proto.StoredRow;
+import dev.millrace.wire.proto.TaskPlace;
 import dev.millrace.wire.proto.WrappedKeyRow;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Converts values to and from protobuf messages, for the types that occur both in the catalog's
@@ -44,6 +49,16 @@ import org.jspecify.annotations.Nullable;
 /// CORRUPT_CATALOG for invalid data, or HOME_VERSION for data that only a newer release can read.
 public final class ValueCodec {
   private ValueCodec() {}
+
+  /// Returns an optional field's value, given the results of its `has` and `get` methods.
+  public static <T> Optional<T> optional(boolean present, T field) {
+    return present ? Optional.of(field) : Optional.empty();
+  }
+
+  /// Like [#optional(boolean, Object)], and decodes the value if it is present.
+  public static <F, T> Optional<T> optional(boolean present, F field, Function<F, T> decode) {
+    return present ? Optional.of(decode.apply(field)) : Optional.empty();
+  }
 
   public static Id write(Id128 id) {
     return Id.newBuilder().setHigh(id.high()).setLow(id.low()).build();
@@ -72,6 +87,42 @@ public final class ValueCodec {
 
   public static ChunkId chunkId(Id id) {
     return new ChunkId(id.getHigh(), id.getLow());
+  }
+
+  public static List<Id> writeNodes(Collection<NodeId> nodes) {
+    return nodes.stream().map(node -> write(node.value())).toList();
+  }
+
+  public static List<NodeId> readNodes(List<Id> ids) {
+    return ids.stream().map(ValueCodec::nodeId).toList();
+  }
+
+  public static ChunkList writeChunks(Collection<ChunkId> chunks) {
+    ChunkList.Builder message = ChunkList.newBuilder();
+    for (ChunkId chunk : chunks) {
+      message.addVolumeNumber(chunk.volumeNumber()).addLocal(chunk.local());
+    }
+    return message.build();
+  }
+
+  public static List<ChunkId> readChunks(ChunkList message) {
+    int count = message.getLocalCount();
+    if (message.getVolumeNumberCount() != count) {
+      throw corrupt("a list of chunks has columns of different length", null);
+    }
+    List<ChunkId> chunks = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      chunks.add(new ChunkId(message.getVolumeNumber(i), message.getLocal(i)));
+    }
+    return chunks;
+  }
+
+  public static TaskPlace write(TaskId task) {
+    return TaskPlace.newBuilder().setStage(task.stage()).setTask(task.task()).build();
+  }
+
+  public static TaskId read(TaskPlace place) {
+    return new TaskId(place.getStage(), place.getTask());
   }
 
   public static Policy write(StoragePolicy policy) {
@@ -127,12 +178,8 @@ public final class ValueCodec {
       row.addLocal(extent.chunk().local());
       row.addLengthBytes(extent.lengthBytes());
     }
-    if (manifest.shortfall().isPresent()) {
-      row.setShortfall(write(manifest.shortfall().get()));
-    }
-    if (manifest.leasedMillis().isPresent()) {
-      row.setLeasedMillis(manifest.leasedMillis().getAsLong());
-    }
+    manifest.shortfall().ifPresent(shortfall -> row.setShortfall(write(shortfall)));
+    manifest.leasedMillis().ifPresent(row::setLeasedMillis);
     return row.build();
   }
 
@@ -162,7 +209,7 @@ public final class ValueCodec {
     }
     return new Manifest(
         extents,
-        row.hasShortfall() ? Optional.of(read(row.getShortfall())) : Optional.empty(),
+        optional(row.hasShortfall(), row.getShortfall(), ValueCodec::read),
         row.hasLeasedMillis() ? OptionalLong.of(row.getLeasedMillis()) : OptionalLong.empty());
   }
 
@@ -211,7 +258,7 @@ public final class ValueCodec {
         content,
         read(row.getKey()),
         row.getMetadataMap(),
-        row.hasProducer() ? Optional.of(new JobId(read(row.getProducer()))) : Optional.empty(),
+        optional(row.hasProducer(), row.getProducer(), ValueCodec::jobId),
         row.hasFile() ? FileCodec.read(row.getFile()) : FileAttributes.NONE,
         row.hasDetails() ? DetailsCodec.read(row.getDetails()) : ObjectDetails.NONE);
   }
@@ -227,7 +274,7 @@ public final class ValueCodec {
     return new ObjectRef(
         new BucketName(row.getBucket()),
         new ObjectKey(row.getKey()),
-        row.hasVersion() ? Optional.of(new VersionId(read(row.getVersion()))) : Optional.empty());
+        optional(row.hasVersion(), row.getVersion(), ValueCodec::versionId));
   }
 
   /// Returns the exception for data that only a newer release can read.

@@ -1,16 +1,9 @@
 package dev.millrace.wire.keys;
 
-import dev.millrace.base.Check;
-import dev.millrace.base.Limits;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.ChunkId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.StoredVersion;
-import dev.millrace.model.TaskId;
-import dev.millrace.model.TaskResult;
-import dev.millrace.model.Volume;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.wire.catalog.RowCodec;
 import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.crypto.DataKey;
@@ -18,8 +11,6 @@ import dev.millrace.wire.crypto.KeyFingerprint;
 import dev.millrace.wire.crypto.RecoveryKey;
 import dev.millrace.wire.crypto.WorkPermit;
 import dev.millrace.wire.proto.KeyMessages;
-import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Converts the requests and responses of [KeyCalls], with which job schedulers and workers get
@@ -65,7 +56,7 @@ final class KeyCallCodec {
   static KeyMessages.Claim write(KeyCalls.OutputClaim claim) {
     return KeyMessages.Claim.newBuilder()
         .setJob(ValueCodec.write(claim.job().value()))
-        .setTask(write(claim.task()))
+        .setTask(ValueCodec.write(claim.task()))
         .setOutput(ValueCodec.write(claim.output()))
         .build();
   }
@@ -80,46 +71,15 @@ final class KeyCallCodec {
         .build();
   }
 
-  static KeyMessages.Results write(Page<TaskResult> page) {
-    return KeyMessages.Results.newBuilder()
-        .addAllResults(page.entries().stream().map(RowCodec::message).toList())
-        .setLast(page.last())
-        .build();
-  }
-
   /// `tried` is the number of the task attempt that wrote the log, and `stored` describes the log's
   /// size, encrypted data key and location.
   static KeyMessages.WrittenLog write(KeyCalls.WrittenLog log) {
     return KeyMessages.WrittenLog.newBuilder()
         .setPermit(write(log.permit()))
-        .setTask(write(log.task()))
+        .setTask(ValueCodec.write(log.task()))
         .setTried(log.tried())
         .setStored(ValueCodec.write(log.stored()))
         .build();
-  }
-
-  static KeyMessages.Chunks write(List<ChunkId> chunks) {
-    return KeyMessages.Chunks.newBuilder()
-        .addAllChunks(chunks.stream().map(ValueCodec::write).toList())
-        .build();
-  }
-
-  private static KeyMessages.Task write(TaskId task) {
-    return KeyMessages.Task.newBuilder().setStage(task.stage()).setTask(task.task()).build();
-  }
-
-  /// Writes the request for the page of task results that begins after the task `after`, or for the
-  /// first page if it is empty.
-  static KeyMessages.After writeAfter(Optional<TaskId> after) {
-    var message = KeyMessages.After.newBuilder();
-    after.ifPresent(task -> message.setTask(write(task)));
-    return message.build();
-  }
-
-  static KeyMessages.FoundVolume writeFoundVolume(Optional<Volume> found) {
-    var message = KeyMessages.FoundVolume.newBuilder();
-    found.ifPresent(volume -> message.setVolume(RowCodec.message(volume)));
-    return message.build();
   }
 
   static WorkPermit read(KeyMessages.Permit message) {
@@ -148,7 +108,7 @@ final class KeyCallCodec {
   static KeyCalls.OutputClaim read(KeyMessages.Claim message) {
     return new KeyCalls.OutputClaim(
         ValueCodec.jobId(message.getJob()),
-        read(message.getTask()),
+        ValueCodec.read(message.getTask()),
         ValueCodec.read(message.getOutput()));
   }
 
@@ -162,36 +122,11 @@ final class KeyCallCodec {
         (StoredVersion) version, DataKey.of(message.getDataKey().toByteArray()));
   }
 
-  static Page<TaskResult> read(KeyMessages.Results message) {
-    return new Page<>(
-        message.getResultsList().stream().map(RowCodec::fromProto).toList(), message.getLast());
-  }
-
   static KeyCalls.WrittenLog read(KeyMessages.WrittenLog message) {
     return new KeyCalls.WrittenLog(
         read(message.getPermit()),
-        read(message.getTask()),
+        ValueCodec.read(message.getTask()),
         message.getTried(),
         ValueCodec.read(message.getStored()));
-  }
-
-  static List<ChunkId> read(KeyMessages.Chunks message) {
-    Check.that(
-        message.getChunksCount() <= Limits.PAGE_ENTRIES, "%d chunks", message.getChunksCount());
-    return message.getChunksList().stream().map(ValueCodec::chunkId).toList();
-  }
-
-  static Optional<TaskId> read(KeyMessages.After message) {
-    return message.hasTask() ? Optional.of(read(message.getTask())) : Optional.empty();
-  }
-
-  static Optional<Volume> read(KeyMessages.FoundVolume message) {
-    return message.hasVolume()
-        ? Optional.of(RowCodec.fromProto(message.getVolume()))
-        : Optional.empty();
-  }
-
-  private static TaskId read(KeyMessages.Task message) {
-    return new TaskId(message.getStage(), message.getTask());
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.wire.keys;
 
 import com.google.protobuf.ByteString;
 import dev.millrace.base.Bytes;
+import dev.millrace.base.Limits;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ListPage;
@@ -16,7 +17,8 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.Page;
-import dev.millrace.wire.catalog.StepCodec;
+import dev.millrace.wire.catalog.CallValueCodec;
+import dev.millrace.wire.catalog.RowCodec;
 import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.crypto.DataKey;
 import dev.millrace.wire.crypto.WorkPermit;
@@ -24,10 +26,14 @@ import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
 import dev.millrace.wire.proto.Answer;
+import dev.millrace.wire.proto.Id;
 import dev.millrace.wire.proto.KeyMessages;
 import dev.millrace.wire.proto.KeyMessages.TaskKeysRequest;
 import dev.millrace.wire.proto.ObjectRefRow;
 import dev.millrace.wire.proto.Query;
+import dev.millrace.wire.proto.TaskPlace;
+import dev.millrace.wire.proto.TaskRow;
+import dev.millrace.wire.proto.VolumeRow;
 import dev.millrace.wire.proto.WrappedKeyRow;
 import java.time.Duration;
 import java.util.List;
@@ -59,12 +65,6 @@ public final class KeyCalls {
   /// The timeout for these calls. It allows for an election, and for a request that covers
   /// thousands of files.
   public static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-  private static final Codec<Long> NUMBER =
-      Codec.of(
-          KeyMessages.Numeral.parser(),
-          value -> KeyMessages.Numeral.newBuilder().setValue(value).build(),
-          KeyMessages.Numeral::getValue);
 
   private static final Codec<ObjectRef> REF =
       Codec.of(ObjectRefRow.parser(), ValueCodec::write, ValueCodec::read);
@@ -98,19 +98,18 @@ public final class KeyCalls {
       new Procedure<>(
           Service.TASK_DATA,
           "volume-row",
-          NUMBER,
-          Codec.of(
-              KeyMessages.FoundVolume.parser(),
-              KeyCallCodec::writeFoundVolume,
-              KeyCallCodec::read));
+          Codec.UINT64,
+          Codec.<Volume, VolumeRow>of(VolumeRow.parser(), RowCodec::message, RowCodec::fromProto)
+              .optional());
 
   /// Asks whether a version that a worker has cached still exists. Returns 1 if so, and 0
   /// otherwise.
   public static final Procedure<ObjectRef, Long> IS_STORED =
-      new Procedure<>(Service.TASK_DATA, "is-stored", REF, NUMBER);
+      new Procedure<>(Service.TASK_DATA, "is-stored", REF, Codec.UINT64);
 
   /// Returns one of a job's inputs with its data key, given the input's index in the job.
-  public static final Procedure<Permitted<Long>, Source> INPUT = permitted("input", NUMBER, SOURCE);
+  public static final Procedure<Permitted<Long>, Source> INPUT =
+      permitted("input", Codec.UINT64, SOURCE);
 
   /// Returns a file that was sent with the job's program, with its data key.
   public static final Procedure<Permitted<ObjectRef>, Source> SHIPPED =
@@ -121,17 +120,18 @@ public final class KeyCalls {
   public static final Procedure<Permitted<ListRequest>, ListPage> LIST_BOUND =
       permitted(
           "list-bound",
-          Codec.of(
-              Query.ListObjects.parser(), StepCodec::writeListRequest, StepCodec::readListRequest),
-          Codec.of(Answer.Listing.parser(), StepCodec::writeListPage, StepCodec::readListPage));
+          Codec.of(Query.ListObjects.parser(), CallValueCodec::write, CallValueCodec::read),
+          Codec.of(Answer.Listing.parser(), CallValueCodec::write, CallValueCodec::read));
 
   /// Returns a page of the job's recorded task results. The page starts after the given task, or at
   /// the beginning if no task is given.
   public static final Procedure<Permitted<Optional<TaskId>>, Page<TaskResult>> RESULTS =
       permitted(
           "results",
-          Codec.of(KeyMessages.After.parser(), KeyCallCodec::writeAfter, KeyCallCodec::read),
-          Codec.of(KeyMessages.Results.parser(), KeyCallCodec::write, KeyCallCodec::read));
+          Codec.<TaskId, TaskPlace>of(TaskPlace.parser(), ValueCodec::write, ValueCodec::read)
+              .optional(),
+          Codec.<TaskResult, TaskRow>of(TaskRow.parser(), RowCodec::message, RowCodec::fromProto)
+              .page());
 
   /// Starts storing a task log, which is a new file version in the logs bucket. Returns the keys
   /// for writing it, including one new data key and a separate permit for the log.
@@ -150,7 +150,7 @@ public final class KeyCalls {
   public static final Procedure<Permitted<List<ChunkId>>, Done> DISCARD =
       permitted(
           "discard",
-          Codec.of(KeyMessages.Chunks.parser(), KeyCallCodec::write, KeyCallCodec::read),
+          Codec.of(Id.parser(), ValueCodec::write, ValueCodec::chunkId).list(Limits.PAGE_ENTRIES),
           Codec.NOTHING);
 
   private KeyCalls() {}

@@ -1,5 +1,7 @@
 package dev.millrace.wire.member;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import com.google.protobuf.ByteString;
 import dev.millrace.base.Bytes;
 import dev.millrace.model.DiskId;
@@ -22,7 +24,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -31,7 +32,7 @@ import java.util.stream.Collectors;
 /// Converts descriptions of cluster members, such as their addresses and disk usage, to and from
 /// protobuf. Several membership messages share these values. A *foreign* worker is an external
 /// program that is connected through a gateway.
-final class MemberCodec {
+public final class MemberCodec {
   static final Codec<Member> MEMBER =
       Codec.of(MemberProto.Member.parser(), MemberCodec::write, MemberCodec::read);
 
@@ -62,18 +63,20 @@ final class MemberCodec {
         .build();
   }
 
+  public static MemberProto.Usage.Disk write(DiskInfo disk) {
+    return MemberProto.Usage.Disk.newBuilder()
+        .setId(ValueCodec.write(disk.id().value()))
+        .setPath(disk.path())
+        .setCapacityBytes(disk.capacityBytes())
+        .setFreeBytes(disk.freeBytes())
+        .setHeadRoomBytes(disk.headRoomBytes())
+        .setWritable(disk.writable())
+        .build();
+  }
+
   static MemberProto.Usage write(NodeUsage usage) {
     MemberProto.Usage.Builder message = MemberProto.Usage.newBuilder();
-    for (DiskInfo disk : usage.disks()) {
-      message
-          .addDisksBuilder()
-          .setId(ValueCodec.write(disk.id().value()))
-          .setPath(disk.path())
-          .setCapacityBytes(disk.capacityBytes())
-          .setFreeBytes(disk.freeBytes())
-          .setHeadRoomBytes(disk.headRoomBytes())
-          .setWritable(disk.writable());
-    }
+    usage.disks().forEach(disk -> message.addDisks(write(disk)));
     for (ClientUsage.Foreign worker : usage.clients().workers()) {
       message
           .addForeignWorkersBuilder()
@@ -97,9 +100,7 @@ final class MemberCodec {
   /// and `fuseRefusal` says why its last FUSE mount failed.
   static MemberProto.LocalProblems write(LocalProblems localProblems) {
     var message = MemberProto.LocalProblems.newBuilder().setHomeHangs(localProblems.homeHangs());
-    localProblems
-        .unreachable()
-        .forEach(node -> message.addUnreachable(ValueCodec.write(node.value())));
+    message.addAllUnreachable(ValueCodec.writeNodes(localProblems.unreachable()));
     localProblems
         .slowDisks()
         .forEach((path, delay) -> message.putSlowDisks(path, delay.toMillis()));
@@ -110,13 +111,13 @@ final class MemberCodec {
 
   static LocalProblems read(MemberProto.LocalProblems message) {
     return new LocalProblems(
-        message.getUnreachableList().stream().map(ValueCodec::nodeId).collect(Collectors.toSet()),
+        Set.copyOf(ValueCodec.readNodes(message.getUnreachableList())),
         message.getSlowDisksMap().entrySet().stream()
             .collect(
                 Collectors.toMap(Map.Entry::getKey, disk -> Duration.ofMillis(disk.getValue()))),
         message.hasSlowLine() ? OptionalLong.of(message.getSlowLine()) : OptionalLong.empty(),
         message.getHomeHangs(),
-        message.hasFuseRefusal() ? Optional.of(message.getFuseRefusal()) : Optional.empty());
+        optional(message.hasFuseRefusal(), message.getFuseRefusal()));
   }
 
   static Member read(MemberProto.Member message) {
@@ -141,18 +142,18 @@ final class MemberCodec {
         message.getApiPort());
   }
 
+  public static DiskInfo read(MemberProto.Usage.Disk disk) {
+    return new DiskInfo(
+        new DiskId(ValueCodec.read(disk.getId())),
+        disk.getPath(),
+        disk.getCapacityBytes(),
+        disk.getFreeBytes(),
+        disk.getHeadRoomBytes(),
+        disk.getWritable());
+  }
+
   static NodeUsage read(MemberProto.Usage message) {
-    List<DiskInfo> disks =
-        message.getDisksList().stream()
-            .map(disk ->
-                new DiskInfo(
-                    new DiskId(ValueCodec.read(disk.getId())),
-                    disk.getPath(),
-                    disk.getCapacityBytes(),
-                    disk.getFreeBytes(),
-                    disk.getHeadRoomBytes(),
-                    disk.getWritable()))
-            .toList();
+
     List<ClientUsage.Foreign> workers =
         message.getForeignWorkersList().stream()
             .map(worker ->
@@ -163,7 +164,7 @@ final class MemberCodec {
                     worker.getBusy()))
             .toList();
     return new NodeUsage(
-        disks,
+        message.getDisksList().stream().map(MemberCodec::read).toList(),
         message.getSlots(),
         message.getVolumes(),
         message.getChunks(),

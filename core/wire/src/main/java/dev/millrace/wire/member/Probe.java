@@ -8,6 +8,7 @@ import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.message.MessageType;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The leader's request for a node's status, which also announces the newest cluster map.
@@ -71,9 +72,10 @@ public record Probe(
                       MemberCodec.read(message.getLocalProblems()))));
 
   private static MemberProto.Probe.Builder write(Partitions partitions) {
-    var message = MemberProto.Probe.newBuilder();
-    partitions.crawling().forEach(node -> message.addCrawling(ValueCodec.write(node.value())));
-    partitions.hung().forEach(node -> message.addHung(ValueCodec.write(node.value())));
+    var message =
+        MemberProto.Probe.newBuilder()
+            .addAllCrawling(ValueCodec.writeNodes(partitions.crawling()))
+            .addAllHung(ValueCodec.writeNodes(partitions.hung()));
     for (NodeId from : partitions.unreachable().keySet()) {
       partitions.of(from).stream()
           .limit(MAX_BROKEN_CONNECTIONS - message.getCutsCount())
@@ -93,8 +95,8 @@ public record Probe(
                 Collectors.groupingBy(
                     cut -> ValueCodec.nodeId(cut.getFrom()),
                     Collectors.mapping(cut -> ValueCodec.nodeId(cut.getTo()), Collectors.toSet()))),
-        message.getCrawlingList().stream().map(ValueCodec::nodeId).collect(Collectors.toSet()),
-        message.getHungList().stream().map(ValueCodec::nodeId).collect(Collectors.toSet()));
+        Set.copyOf(ValueCodec.readNodes(message.getCrawlingList())),
+        Set.copyOf(ValueCodec.readNodes(message.getHungList())));
   }
 
   /// A node's response to a probe.

@@ -1,5 +1,7 @@
 package dev.millrace.wire.member;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
 import dev.millrace.base.Digests;
@@ -58,8 +60,7 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
         "a part and the head fit a message");
   }
 
-  private static final Codec<MemberProto.MapHead> HEAD =
-      Codec.of(MemberProto.MapHead.parser(), head -> head, head -> head);
+  private static final Codec<MemberProto.MapHead> HEAD = Codec.of(MemberProto.MapHead.parser());
 
   private static final Codec<SignedMap> CODEC =
       Codec.of(
@@ -84,13 +85,7 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
   public static final ControlExchange<Set<Bytes>, SignedMap> FETCH =
       new ControlExchange<>(
           MessageType.MAP,
-          Codec.of(
-              MemberProto.MapRequest.parser(),
-              digests ->
-                  MemberProto.MapRequest.newBuilder()
-                      .addAllDigests(MemberCodec.writeAll(digests))
-                      .build(),
-              message -> Set.copyOf(MemberCodec.readAll(message.getDigestsList()))),
+          Codec.BYTES.list().map(List::copyOf, Set::copyOf),
           MessageType.DONE,
           CODEC);
 
@@ -182,9 +177,7 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
             new ClusterId(ValueCodec.read(message.getCluster())),
             message.getVersion().getLineage(),
             message.getVersion().getEpoch(),
-            message.hasLeader()
-                ? Optional.of(ValueCodec.nodeId(message.getLeader()))
-                : Optional.empty(),
+            optional(message.hasLeader(), message.getLeader(), ValueCodec::nodeId),
             entries.stream().map(entry -> MemberCodec.MEMBER.read(entry.toArray())).toList(),
             message.getMasterKey());
     return Optional.of(new Notice(map, message.getRevision(), message.getJoinUntilMillis()));

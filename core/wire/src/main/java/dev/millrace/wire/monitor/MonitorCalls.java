@@ -8,9 +8,8 @@ import dev.millrace.wire.catalog.LeaseCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
-import dev.millrace.wire.proto.MonitorList;
-import dev.millrace.wire.proto.MonitorName;
 import dev.millrace.wire.proto.MonitorReport;
+import dev.millrace.wire.proto.MonitorStatusRow;
 import dev.millrace.wire.proto.ProcessTableRow;
 import java.util.List;
 
@@ -33,7 +32,7 @@ public final class MonitorCalls {
                       .setStartedUnder(report.startedUnder())
                       .build(),
               message -> new Report(readTable(message.getTable()), message.getStartedUnder())),
-          Codec.of(MonitorList.parser(), MonitorCalls::list, MonitorCalls::statuses));
+          Codec.of(MonitorStatusRow.parser(), MonitorCalls::write, MonitorCalls::read).list());
 
   /// Requests the exclusive right to restart a machine's monitor. Fails with PRECONDITION_FAILED if
   /// that monitor is still reporting, or another sibling already has the right.
@@ -41,10 +40,7 @@ public final class MonitorCalls {
       new Procedure<>(
           Service.MEMBERS,
           "monitor-restart",
-          Codec.of(
-              MonitorName.parser(),
-              machine -> MonitorName.newBuilder().setMachine(machine).build(),
-              MonitorName::getMachine),
+          Codec.STRING,
           new Codec<>(LeaseCodec::write, LeaseCodec::read));
 
   /// Announces that the caller is stopping deliberately.
@@ -60,27 +56,21 @@ public final class MonitorCalls {
 
   private MonitorCalls() {}
 
-  private static MonitorList list(List<MonitorStatus> monitors) {
-    MonitorList.Builder list = MonitorList.newBuilder();
-    for (MonitorStatus monitor : monitors) {
-      list.addMonitorsBuilder()
-          .setMachine(monitor.machine())
-          .setHost(monitor.host())
-          .setState(monitor.state().toString())
-          .setTable(writeTable(monitor.table()));
-    }
-    return list.build();
+  private static MonitorStatusRow write(MonitorStatus monitor) {
+    return MonitorStatusRow.newBuilder()
+        .setMachine(monitor.machine())
+        .setHost(monitor.host())
+        .setState(monitor.state().toString())
+        .setTable(writeTable(monitor.table()))
+        .build();
   }
 
-  private static List<MonitorStatus> statuses(MonitorList list) {
-    return list.getMonitorsList().stream()
-        .map(entry ->
-            new MonitorStatus(
-                entry.getMachine(),
-                entry.getHost(),
-                MonitorStatus.State.parse(entry.getState()),
-                readTable(entry.getTable())))
-        .toList();
+  private static MonitorStatus read(MonitorStatusRow row) {
+    return new MonitorStatus(
+        row.getMachine(),
+        row.getHost(),
+        MonitorStatus.State.parse(row.getState()),
+        readTable(row.getTable()));
   }
 
   private static ProcessTableRow writeTable(ProcessTable table) {

@@ -11,6 +11,7 @@ import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.proto.BalancerMessages;
 import dev.millrace.wire.proto.BalancerMessages.LeaseRequest;
 import dev.millrace.wire.proto.BalancerMessages.LeaseResponse;
+import dev.millrace.wire.proto.Id;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,10 +44,8 @@ public final class BalancerCalls {
           Service.MEMBERS,
           "primary",
           Codec.NOTHING,
-          Codec.of(
-              BalancerMessages.Primary.parser(),
-              BalancerCalls::writePrimary,
-              BalancerCalls::readPrimary));
+          Codec.of(Id.parser(), node -> ValueCodec.write(node.value()), ValueCodec::nodeId)
+              .optional());
 
   /// Asks the primary where the next bytes of a job's result are stored. The response lists the
   /// next finished task outputs (`Pieces`), or the published result (`Whole`). On the wire, a
@@ -80,16 +79,6 @@ public final class BalancerCalls {
 
   public static Problem readProblem(BalancerMessages.WorkerProblem problem) {
     return new Problem(problem.getWhat(), problem.getRemedy(), problem.getReminder());
-  }
-
-  private static BalancerMessages.Primary writePrimary(Optional<NodeId> primary) {
-    var message = BalancerMessages.Primary.newBuilder();
-    primary.ifPresent(node -> message.setNode(ValueCodec.write(node.value())));
-    return message.build();
-  }
-
-  private static Optional<NodeId> readPrimary(BalancerMessages.Primary message) {
-    return message.hasNode() ? Optional.of(ValueCodec.nodeId(message.getNode())) : Optional.empty();
   }
 
   private static BalancerMessages.AnswerUpdate writeUpdate(ResultUpdate update) {

@@ -1,8 +1,8 @@
 package dev.millrace.wire.peer;
 
 import com.google.protobuf.ByteString;
-import dev.millrace.base.Check;
 import dev.millrace.base.MillraceException;
+import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.message.Failure;
 import dev.millrace.wire.proto.BatchMessages;
 import java.util.List;
@@ -38,12 +38,9 @@ public final class BatchCalls {
     return new Procedure<>(
         single.service(),
         single.name() + SUFFIX,
-        Codec.of(
-            BatchMessages.Requests.parser(), BatchCalls::writeRequests, BatchCalls::readRequests),
-        Codec.of(
-            BatchMessages.Replies.parser(),
-            BatchCalls::writeReplies,
-            message -> message.getRepliesList().stream().map(BatchCalls::readReply).toList()));
+        single.request().list(MAX_CALLS),
+        Codec.of(BatchMessages.Reply.parser(), BatchCalls::writeReply, BatchCalls::readReply)
+            .list());
   }
 
   /// Whether a procedure with this path carries batches.
@@ -51,27 +48,12 @@ public final class BatchCalls {
     return path.endsWith(SUFFIX);
   }
 
-  private static BatchMessages.Requests writeRequests(List<byte[]> requests) {
-    var message = BatchMessages.Requests.newBuilder();
-    requests.forEach(request -> message.addRequests(ByteString.copyFrom(request)));
-    return message.build();
-  }
-
-  private static List<byte[]> readRequests(BatchMessages.Requests message) {
-    Check.that(message.getRequestsCount() <= MAX_CALLS, "%d calls", message.getRequestsCount());
-    return message.getRequestsList().stream().map(ByteString::toByteArray).toList();
-  }
-
-  private static BatchMessages.Replies writeReplies(List<Reply> replies) {
-    var message = BatchMessages.Replies.newBuilder();
-    for (Reply reply : replies) {
-      var one = BatchMessages.Reply.newBuilder();
-      message.addReplies(
-          switch (reply) {
-            case Reply.Succeeded(byte[] response) -> one.setAnswer(ByteString.copyFrom(response));
-            case Reply.Failed(MillraceException failure) ->
-                one.setFailure(ByteString.copyFrom(Failure.message(failure).body().toArray()));
-          });
+  private static BatchMessages.Reply writeReply(Reply reply) {
+    var message = BatchMessages.Reply.newBuilder();
+    switch (reply) {
+      case Reply.Succeeded(byte[] response) -> message.setAnswer(ByteString.copyFrom(response));
+      case Reply.Failed(MillraceException failure) ->
+          message.setFailure(ValueCodec.write(Failure.message(failure).body()));
     }
     return message.build();
   }

@@ -1,12 +1,21 @@
 package dev.millrace.wire.peer;
 
+import com.google.protobuf.BoolValue;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import com.google.protobuf.StringValue;
+import com.google.protobuf.UInt64Value;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.wire.proto.ValueList;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// Converts a request or response to and from bytes.
@@ -24,6 +33,18 @@ public final class Codec<T> {
       new Codec<>(
           it -> ByteBuffer.allocate(Long.BYTES).putLong(it).array(),
           it -> ByteBuffer.wrap(it).getLong());
+
+  /// The codec for one number, as the only field of a Protocol Buffers message.
+  public static final Codec<Long> UINT64 =
+      of(UInt64Value.parser(), UInt64Value::of, UInt64Value::getValue);
+
+  /// Like [#UINT64], for a string.
+  public static final Codec<String> STRING =
+      of(StringValue.parser(), StringValue::of, StringValue::getValue);
+
+  /// Like [#UINT64], for a boolean.
+  public static final Codec<Boolean> BOOL =
+      of(BoolValue.parser(), BoolValue::of, BoolValue::getValue);
 
   private final Function<T, byte[]> writer;
   private final Function<byte[], T> reader;
@@ -54,6 +75,35 @@ public final class Codec<T> {
         });
   }
 
+  /// Returns the codec for another type, whose values are sent as values of this one.
+  public <U> Codec<U> map(Function<U, T> toSent, Function<T, U> fromSent) {
+    return new Codec<>(value -> write(toSent.apply(value)), bytes -> fromSent.apply(read(bytes)));
+  }
+
+  /// Returns the codec for a page of these values, which `list.proto` describes.
+  public Codec<Page<T>> page() {
+    return of(
+        ValueList.parser(),
+        page -> writeAll(page.entries()).setLast(page.last()).build(),
+        message -> new Page<>(readAll(message, Integer.MAX_VALUE), message.getLast()));
+  }
+
+  public Codec<List<T>> list() {
+    return list(Integer.MAX_VALUE);
+  }
+
+  /// Like [#list], but rejects a message with more than `maxSize` values.
+  public Codec<List<T>> list(int maxSize) {
+    return of(
+        ValueList.parser(),
+        values -> writeAll(values).build(),
+        message -> readAll(message, maxSize));
+  }
+
+  public Codec<Optional<T>> optional() {
+    return list(1).map(value -> value.stream().toList(), values -> values.stream().findFirst());
+  }
+
   public byte[] write(T value) {
     return writer.apply(value);
   }
@@ -71,6 +121,17 @@ public final class Codec<T> {
       // message.
       throw damaged(e);
     }
+  }
+
+  private ValueList.Builder writeAll(List<T> values) {
+    ValueList.Builder message = ValueList.newBuilder();
+    values.forEach(value -> message.addValues(UnsafeByteOperations.unsafeWrap(write(value))));
+    return message;
+  }
+
+  private List<T> readAll(ValueList message, int maxSize) {
+    Check.that(message.getValuesCount() <= maxSize, "%d values", message.getValuesCount());
+    return message.getValuesList().stream().map(value -> read(value.toByteArray())).toList();
   }
 
   private static MillraceException damaged(Exception cause) {

@@ -1,5 +1,7 @@
 package dev.millrace.wire.peer;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.base.Id128;
 import dev.millrace.model.Endpoint;
 import dev.millrace.model.MasterId;
@@ -67,12 +69,6 @@ public final class MasterCalls {
   private static final Codec<State> MASTER_STATE =
       Codec.of(MasterMessages.State.parser(), MasterCalls::writeState, MasterCalls::readState);
 
-  private static final Codec<Long> INDEX =
-      Codec.of(
-          MasterMessages.ReadIndex.parser(),
-          index -> MasterMessages.ReadIndex.newBuilder().setIndex(index).build(),
-          MasterMessages.ReadIndex::getIndex);
-
   /// Returns the status of any master.
   public static final Procedure<Done, State> STATE =
       new Procedure<>(Service.MASTERS, "master-state", Codec.NOTHING, MASTER_STATE);
@@ -84,19 +80,19 @@ public final class MasterCalls {
           Service.MASTERS,
           "committed",
           VOTER,
-          Codec.of(
-              MasterMessages.Committed.parser(), MasterCalls::writeRuns, MasterCalls::readRuns));
+          Codec.of(MasterMessages.Run.parser(), MasterCalls::writeRun, MasterCalls::readRun)
+              .list());
 
   /// Asks the leader for a read index: a log position that includes every write acknowledged so
   /// far.
   public static final Procedure<VoterIdentity, Long> READ_INDEX =
-      new Procedure<>(Service.MASTERS, "read-index", VOTER, INDEX);
+      new Procedure<>(Service.MASTERS, "read-index", VOTER, Codec.UINT64);
 
   /// Like [#READ_INDEX], but also sends the caller's state. Before the leader responds, it needs a
   /// quorum to confirm that it still leads. If the caller is in the leader's term, its state counts
   /// as one of those confirmations.
   public static final Procedure<State, Long> READ_INDEX_IN_TERM =
-      new Procedure<>(Service.MASTERS, "read-index-in-term", MASTER_STATE, INDEX);
+      new Procedure<>(Service.MASTERS, "read-index-in-term", MASTER_STATE, Codec.UINT64);
 
   /// Asks the leader for a voter identity that has never been used. The request is the caller's
   /// Raft address. It is granted only while the other masters form a quorum without the caller.
@@ -104,10 +100,7 @@ public final class MasterCalls {
       new Procedure<>(
           Service.MASTERS,
           "new-incarnation",
-          Codec.of(
-              MasterMessages.JoiningMaster.parser(),
-              raft -> MasterMessages.JoiningMaster.newBuilder().setRaft(raft.toString()).build(),
-              applicant -> Endpoint.parse(applicant.getRaft())),
+          Codec.STRING.map(Endpoint::toString, Endpoint::parse),
           VOTER);
 
   /// Asks the leader to make the caller a voter. A result of false means that the caller must first
@@ -117,10 +110,7 @@ public final class MasterCalls {
           Service.MASTERS,
           "claim-seat",
           Codec.of(MasterMessages.Claim.parser(), MasterCalls::writeClaim, MasterCalls::readClaim),
-          Codec.of(
-              MasterMessages.Verdict.parser(),
-              seated -> MasterMessages.Verdict.newBuilder().setSeated(seated).build(),
-              MasterMessages.Verdict::getSeated));
+          Codec.BOOL);
 
   private MasterCalls() {}
 
@@ -153,7 +143,7 @@ public final class MasterCalls {
 
   private static State readState(MasterMessages.State state) {
     return new State(
-        state.hasSeat() ? Optional.of(readVoter(state.getSeat())) : Optional.empty(),
+        optional(state.hasSeat(), state.getSeat(), MasterCalls::readVoter),
         state.getTerm(),
         state.getHasRoom(),
         state.getTrouble(),
@@ -163,23 +153,17 @@ public final class MasterCalls {
         Duration.ofMillis(state.getDelayMillis()));
   }
 
-  private static MasterMessages.Committed writeRuns(List<Run> runs) {
-    MasterMessages.Committed.Builder message = MasterMessages.Committed.newBuilder();
-    for (Run run : runs) {
-      message
-          .addRunsBuilder()
-          .setFirst(run.first())
-          .setLast(run.last())
-          .setTerm(run.term())
-          .setAuthor(run.author());
-    }
-    return message.build();
+  private static MasterMessages.Run writeRun(Run run) {
+    return MasterMessages.Run.newBuilder()
+        .setFirst(run.first())
+        .setLast(run.last())
+        .setTerm(run.term())
+        .setAuthor(run.author())
+        .build();
   }
 
-  private static List<Run> readRuns(MasterMessages.Committed message) {
-    return message.getRunsList().stream()
-        .map(run -> new Run(run.getFirst(), run.getLast(), run.getTerm(), run.getAuthor()))
-        .toList();
+  private static Run readRun(MasterMessages.Run run) {
+    return new Run(run.getFirst(), run.getLast(), run.getTerm(), run.getAuthor());
   }
 
   private static MasterMessages.Claim writeClaim(VoterRequest request) {

@@ -1,20 +1,19 @@
 package dev.millrace.wire.restore;
 
 import com.google.protobuf.ByteString;
-import dev.millrace.base.Bytes;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.EncryptedChunk;
+import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
 import dev.millrace.wire.proto.RestoreChunk;
 import dev.millrace.wire.proto.RestoreChunkId;
 import dev.millrace.wire.proto.RestoreClusterInfo;
-import dev.millrace.wire.proto.RestorePage;
 import java.util.List;
 
 /// The remote calls with which a master that has lost the catalog (the metadata database) restores
@@ -61,18 +60,7 @@ public final class RestoreCalls {
           Service.BULK_ORDERS,
           "restore-headers",
           CHUNK_ID,
-          Codec.of(
-              RestorePage.parser(),
-              page ->
-                  RestorePage.newBuilder()
-                      .setLast(page.last())
-                      .addAllChunks(
-                          page.entries().stream().map(info -> header(info).build()).toList())
-                      .build(),
-              message ->
-                  new Page<>(
-                      message.getChunksList().stream().map(RestoreCalls::info).toList(),
-                      message.getLast())));
+          Codec.of(RestoreChunk.parser(), info -> header(info).build(), RestoreCalls::info).page());
 
   /// Like [#HEADERS], but only for the chunks with the [dev.millrace.model.CatalogTag], which marks
   /// backup copies of the catalog. For a volume without such chunks, it returns the header of one
@@ -125,14 +113,12 @@ public final class RestoreCalls {
     return RestoreChunk.newBuilder()
         .setId(message(info.id()))
         .setPlainBytes(info.plainBytes())
-        .setRecovery(ByteString.copyFrom(info.recovery().toArray()));
+        .setRecovery(ValueCodec.write(info.recovery()));
   }
 
   private static ChunkInfo info(RestoreChunk message) {
     return new ChunkInfo(
-        id(message.getId()),
-        message.getPlainBytes(),
-        Bytes.copyOf(message.getRecovery().toByteArray()));
+        id(message.getId()), message.getPlainBytes(), ValueCodec.read(message.getRecovery()));
   }
 
   private static RestoreChunk writeChunk(EncryptedChunk chunk) {

@@ -1,5 +1,7 @@
 package dev.millrace.wire.task;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import com.google.protobuf.ByteString;
 import dev.millrace.base.Check;
 import dev.millrace.model.NodeId;
@@ -128,8 +130,7 @@ final class RequestCodec {
   }
 
   static WorkerRequest read(TaskProto.WorkerRequest message) {
-    Optional<JobProgram> job =
-        message.hasJob() ? Optional.of(read(message.getJob())) : Optional.empty();
+    Optional<JobProgram> job = optional(message.hasJob(), message.getJob(), RequestCodec::read);
     return new WorkerRequest(
         message.getEpoch(),
         message.getSession(),
@@ -217,7 +218,7 @@ final class RequestCodec {
         message.getInput(),
         message.getLabel(),
         ValueCodec.read(message.getVersion()),
-        message.hasStored() ? Optional.of(ValueCodec.read(message.getStored())) : Optional.empty(),
+        optional(message.hasStored(), message.getStored(), ValueCodec::read),
         message.getOffset(),
         message.getLengthBytes());
   }

@@ -1,7 +1,7 @@
 package dev.millrace.wire.task;
 
-import com.google.protobuf.ByteString;
-import dev.millrace.base.Bytes;
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.model.TaskId;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.LogRequest;
@@ -11,9 +11,7 @@ import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.TaskProto;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /// The request and the response of [WorkerCalls#RUNNING] as Protocol Buffers.
@@ -24,14 +22,8 @@ final class RunningTaskCodec {
           RunningTaskCodec::writeRequest,
           RunningTaskCodec::readRequest);
 
-  static final Codec<List<RunningTask>> TASKS =
-      Codec.of(
-          TaskProto.RunningTasks.parser(),
-          tasks ->
-              TaskProto.RunningTasks.newBuilder()
-                  .addAllTasks(tasks.stream().map(RunningTaskCodec::write).toList())
-                  .build(),
-          message -> message.getTasksList().stream().map(RunningTaskCodec::read).toList());
+  static final Codec<RunningTask> TASK =
+      Codec.of(TaskProto.RunningTask.parser(), RunningTaskCodec::write, RunningTaskCodec::read);
 
   private RunningTaskCodec() {}
 
@@ -73,7 +65,7 @@ final class RunningTaskCodec {
             .setInput(task.input())
             .setElapsedMillis(task.elapsedMillis())
             .setLogOffset(task.log().offset())
-            .setLog(ByteString.copyFrom(task.log().bytes().toArray()))
+            .setLog(ValueCodec.write(task.log().bytes()))
             .putAllLogInputs(task.log().inputs());
     task.load()
         .ifPresent(load ->
@@ -86,7 +78,7 @@ final class RunningTaskCodec {
   }
 
   private static RunningTask read(TaskProto.RunningTask message) {
-    TaskProto.RunningTask.Load load = message.getLoad();
+
     return new RunningTask(
         RequestCodec.read(message.getAttempt()),
         new TaskId(message.getStage(), message.getTask()),
@@ -94,14 +86,15 @@ final class RunningTaskCodec {
         ValueCodec.nodeId(message.getNode()),
         message.getInput(),
         message.getElapsedMillis(),
-        message.hasLoad()
-            ? Optional.of(
+        optional(
+            message.hasLoad(),
+            message.getLoad(),
+            load ->
                 new RunningTask.Load(
-                    load.getCpuMillis(), load.getCpuPercent(), load.getMemoryBytes()))
-            : Optional.empty(),
+                    load.getCpuMillis(), load.getCpuPercent(), load.getMemoryBytes())),
         new TaskLog(
             message.getLogOffset(),
-            Bytes.copyOf(message.getLog().toByteArray()),
+            ValueCodec.read(message.getLog()),
             new TreeMap<>(message.getLogInputsMap())));
   }
 }

@@ -1,5 +1,7 @@
 package dev.millrace.wire.task;
 
+import static dev.millrace.wire.catalog.ValueCodec.optional;
+
 import dev.millrace.base.ErrorCode;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskId;
@@ -181,9 +183,7 @@ final class StatusCodec {
         new TaskId(message.getStage(), message.getTask()),
         message.getInputOffset(),
         message.getInputBytes(),
-        message.hasResult()
-            ? Optional.of(RowCodec.fromProto(message.getResult()))
-            : Optional.empty());
+        optional(message.hasResult(), message.getResult(), RowCodec::fromProto));
   }
 
   private static WorkerOffer read(NodeId worker, TaskProto.Offer message) {

@@ -48,7 +48,10 @@ public final class WorkerCalls {
   /// Lists a job's running tasks.
   public static final Procedure<Addressed<TasksRequest>, List<RunningTask>> RUNNING =
       new Procedure<>(
-          Service.TASKS, "running", addressed(RunningTaskCodec.REQUEST), RunningTaskCodec.TASKS);
+          Service.TASKS,
+          "running",
+          addressed(RunningTaskCodec.REQUEST),
+          RunningTaskCodec.TASK.list());
 
   private WorkerCalls() {}
 

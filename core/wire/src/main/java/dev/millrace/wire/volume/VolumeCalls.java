@@ -2,7 +2,6 @@ package dev.millrace.wire.volume;
 
 import com.google.protobuf.ByteString;
 import dev.millrace.base.Check;
-import dev.millrace.model.DiskId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
@@ -11,6 +10,7 @@ import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.wire.catalog.CallCodec;
 import dev.millrace.wire.catalog.RowCodec;
 import dev.millrace.wire.catalog.ValueCodec;
+import dev.millrace.wire.member.MemberCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
@@ -19,7 +19,6 @@ import dev.millrace.wire.proto.CensusRequest;
 import dev.millrace.wire.proto.InventoryAnswer;
 import dev.millrace.wire.proto.OrderMessage;
 import dev.millrace.wire.proto.VolumeOrder;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -226,16 +225,7 @@ public final class VolumeCalls {
 
   private static InventoryAnswer write(Inventory inventory) {
     InventoryAnswer.Builder answer = InventoryAnswer.newBuilder().setRevision(inventory.revision());
-    for (DiskInfo disk : inventory.disks()) {
-      answer
-          .addDisksBuilder()
-          .setId(ValueCodec.write(disk.id().value()))
-          .setPath(disk.path())
-          .setCapacityBytes(disk.capacityBytes())
-          .setFreeBytes(disk.freeBytes())
-          .setHeadRoomBytes(disk.headRoomBytes())
-          .setWritable(disk.writable());
-    }
+    inventory.disks().forEach(disk -> answer.addDisks(MemberCodec.write(disk)));
     inventory
         .volumes()
         .forEach((id, held) ->
@@ -263,17 +253,7 @@ public final class VolumeCalls {
   }
 
   private static Inventory inventory(InventoryAnswer answer) {
-    List<DiskInfo> disks = new ArrayList<>();
-    for (InventoryAnswer.Disk disk : answer.getDisksList()) {
-      disks.add(
-          new DiskInfo(
-              new DiskId(ValueCodec.read(disk.getId())),
-              disk.getPath(),
-              disk.getCapacityBytes(),
-              disk.getFreeBytes(),
-              disk.getHeadRoomBytes(),
-              disk.getWritable()));
-    }
+    List<DiskInfo> disks = answer.getDisksList().stream().map(MemberCodec::read).toList();
     Map<VolumeId, Inventory.Holding> volumes = new HashMap<>();
     for (InventoryAnswer.Volume held : answer.getVolumesList()) {
       volumes.put(
