@@ -2,6 +2,7 @@ package dev.millrace.model;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// A single key, or all keys under a folder. The constructor throws INVALID_KEY if the path is not
 /// a valid key.
@@ -32,6 +33,26 @@ public record KeyScope(BucketName bucket, String path) {
   public boolean covers(KeyScope other) {
     return bucket.equals(other.bucket)
         && (folder() ? other.path.startsWith(path) : other.path.equals(path));
+  }
+
+  /// Whether one of the two scopes covers the other.
+  public boolean overlaps(KeyScope other) {
+    return covers(other) || other.covers(this);
+  }
+
+  /// The scope whose path is this one's followed by `rest`.
+  public KeyScope resolve(String rest) {
+    return new KeyScope(bucket, path + rest);
+  }
+
+  /// The current version of the key `path`.
+  public ObjectRef current() {
+    return ref(Optional.empty());
+  }
+
+  /// A version of the key `path`, or its current version if `version` is absent.
+  public ObjectRef ref(Optional<VersionId> version) {
+    return new ObjectRef(bucket, new ObjectKey(path), version);
   }
 
   /// Returns this scope's location after `from` has been renamed to `to`.

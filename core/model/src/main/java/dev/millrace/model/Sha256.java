@@ -1,5 +1,7 @@
 package dev.millrace.model;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
 import dev.millrace.base.Digests;
@@ -30,6 +32,11 @@ public record Sha256(Bytes value) {
   /// The digest of these bytes.
   public static Sha256 of(byte[] bytes) {
     return new Sha256(Bytes.copyOf(Digests.sha256().digest(bytes)));
+  }
+
+  /// The digest of a text in UTF-8.
+  public static Sha256 ofText(String text) {
+    return of(text.getBytes(UTF_8));
   }
 
   @Override

@@ -2,8 +2,12 @@ package dev.millrace.net;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.StoredRecord;
+import java.util.stream.Stream;
 
 /// Executes commands and queries on the catalog, whether its masters are local or remote.
 /// Thread-safe; calls block.
@@ -21,6 +25,16 @@ public interface Catalog extends AutoCloseable {
   /// freshness check, the guarantee is weaker: the query sees the commands from before the scope
   /// began, and those that the caller has learned of since.
   <R> R query(CatalogQuery<R> query);
+
+  /// Looks up a bucket. Fails with NO_SUCH_BUCKET.
+  default Bucket bucket(BucketName name) {
+    return query(new CatalogQuery.GetBucket(name));
+  }
+
+  /// Streams the records of a kind whose keys begin with `prefix`, one page at a time.
+  default Stream<StoredRecord> records(String kind, String prefix) {
+    return CatalogQuery.ListRecords.all(this::query, kind, prefix);
+  }
 
   @Override
   void close();

@@ -7,10 +7,8 @@ import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
-import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.net.Catalog;
@@ -63,7 +61,8 @@ public record AnalysedFiles(Catalog catalog) {
       return List.of();
     }
     Map<VersionId, ContentTag> contents = new HashMap<>();
-    CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_JOB, job.get().id() + "/")
+    catalog
+        .records(SourceRecords.OF_JOB, job.get().id() + "/")
         .flatMap(record -> SourceRecords.decode(record.value()).stream())
         .forEach(source -> contents.put(source.version(), source.content()));
     List<ObjectRef> inputs = job.get().spec().inputs();
@@ -92,7 +91,7 @@ public record AnalysedFiles(Catalog catalog) {
       ObjectRef file, ObjectRef mainBefore, ObjectRef mainAfter) {
     KeyScope name =
         KeyScope.of(file.bucket(), file.key()).moved(folderOf(mainBefore), folderOf(mainAfter));
-    return new ObjectRef(name.bucket(), new ObjectKey(name.path()), file.version());
+    return name.ref(file.version());
   }
 
   private static KeyScope folderOf(ObjectRef file) {

@@ -15,7 +15,6 @@ import dev.millrace.model.AnalysisResults;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.KeyScope;
-import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
@@ -59,18 +58,16 @@ public final class AnalysisMoves implements MoveParticipant {
   /// Updates the analysis records after a caller reports that a file or folder was renamed. Only
   /// records whose result folder the caller may write are changed.
   private void recordRename(Caller caller, Renamed rename) {
-    guard.require(caller, Right.READ, rename.from().bucket(), rename.from().path());
-    guard.require(caller, Right.DELETE, rename.from().bucket(), rename.from().path());
-    guard.require(caller, Right.WRITE, rename.to().bucket(), rename.to().path());
+    guard.require(caller, Right.READ, rename.from());
+    guard.require(caller, Right.DELETE, rename.from());
+    guard.require(caller, Right.WRITE, rename.to());
     if (rename.from().folder() != rename.to().folder()) {
       throw MillraceException.invalid(
           Text.printable(rename.to().toString())
               + ": only one of the two names is a folder: end both with '/', or neither");
     }
     analyses.followRename(
-        rename.from(),
-        rename.to(),
-        result -> guard.may(caller, Right.WRITE, result.bucket(), result.path()));
+        rename.from(), rename.to(), result -> guard.may(caller, Right.WRITE, result));
   }
 
   /// Returns the warnings for the move's preview: the analyses that will be cancelled, and the
@@ -126,12 +123,12 @@ public final class AnalysisMoves implements MoveParticipant {
   }
 
   private boolean hasFiles(KeyScope scope) {
-    return versions.currentVersions(scope).findAny().isPresent();
+    return versions.hasFiles(scope);
   }
 
   /// Returns the job that produced the report in a folder.
   private Optional<JobId> producer(KeyScope folder) {
-    return producer(ObjectRef.current(folder.bucket(), new ObjectKey(folder.path() + Report.FILE)));
+    return producer(folder.resolve(Report.FILE).current());
   }
 
   private Optional<JobId> producer(ObjectRef file) {

@@ -197,8 +197,7 @@ public final class AnalysisRecords {
                 ref -> byFile.versions().find(ref).map(ContentTag::of),
                 () -> hasMovedAway(earlier, readMillis));
     // The record follows a recording that is moved, whereas a job lists the name that it read.
-    Optional<StoredAnalysis> earlier =
-        records.get(KIND, request.bucket() + "/" + request.path()).map(Row::value);
+    Optional<StoredAnalysis> earlier = records.value(KIND, request.bucket() + "/" + request.path());
     boolean sameRecording =
         earlier
             .filter(it -> isSameSource.test(ref(it.inputs().getFirst()), it.startedMillis()))
@@ -245,11 +244,7 @@ public final class AnalysisRecords {
             byFile.versions().catalog()::query,
             KeyScope.of(input.bucket(), input.key()),
             sinceMillis,
-            it ->
-                byFile
-                    .versions()
-                    .find(ObjectRef.current(it.bucket(), new ObjectKey(it.path())))
-                    .isPresent())
+            it -> byFile.versions().find(it.current()).isPresent())
         .isPresent();
   }
 
@@ -306,7 +301,7 @@ public final class AnalysisRecords {
             replaced);
     Optional<StoredAnalysis> earlier = byFile.put(started);
     // Closing other analyses' reviews needs write permission on the recording's main file, input 0.
-    if (guard.may(caller, Right.WRITE, started.input(0).bucket(), started.input(0).path())) {
+    if (guard.may(caller, Right.WRITE, started.input(0))) {
       closeInconclusiveReviews(started);
     }
     if (earlier.isPresent() && may(caller, Right.DELETE, started)) {
@@ -428,7 +423,7 @@ public final class AnalysisRecords {
         .of(
             KeyScope.of(bucket, file.key()),
             ContentTag.of(file),
-            result -> guard.may(caller, Right.WRITE, result.bucket(), result.path()))
+            result -> guard.may(caller, Right.WRITE, result))
         .stream()
         .filter(analysis -> may(caller, Right.READ, analysis))
         .flatMap(analysis -> view(analysis).stream())

@@ -170,13 +170,12 @@ public final class FileAnalyses {
     // If there is a record for this report, it has the most up-to-date names of the inputs.
     List<Input> recorded =
         records
-            .get(StoredAnalysis.KIND, KeyPaths.stem(result.toString()))
-            .map(Row::value)
+            .value(StoredAnalysis.KIND, KeyPaths.stem(result.toString()))
             .filter(it -> hasResult(it, result))
             .map(StoredAnalysis::inputs)
             .orElse(List.of());
     return versions
-        .find(ObjectRef.current(result.bucket(), new ObjectKey(result.path() + Report.FILE)))
+        .find(result.resolve(Report.FILE).current())
         .flatMap(report -> report.stored().producer())
         .filter(job -> files.anyReplaced(files.inputsOf(job, recorded), result))
         .isPresent();
@@ -348,9 +347,7 @@ public final class FileAnalyses {
 
   /// Returns the current version of a file, provided that it has the given content.
   Optional<StoredVersion> findWithContent(KeyScope file, ContentTag content) {
-    return versions
-        .find(ObjectRef.current(file.bucket(), new ObjectKey(file.path())))
-        .filter(version -> ContentTag.of(version).equals(content));
+    return versions.find(file.current()).filter(version -> ContentTag.of(version).equals(content));
   }
 
   /// Whether `folder` holds the report that this analysis produced.
@@ -361,7 +358,7 @@ public final class FileAnalyses {
   /// Returns a file in a folder, provided that this analysis produced it.
   Optional<StoredVersion> resultFile(StoredAnalysis analysis, KeyScope folder, String name) {
     return versions
-        .find(ObjectRef.current(folder.bucket(), new ObjectKey(folder.path() + name)))
+        .find(folder.resolve(name).current())
         .filter(file ->
             file.stored()
                 .producer()

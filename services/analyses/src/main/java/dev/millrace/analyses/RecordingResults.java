@@ -63,7 +63,7 @@ public record RecordingResults(
         && IntStream.range(0, inputs)
             .allMatch(i -> {
               KeyScope file = analysis.input(i);
-              return guard.may(caller, Right.READ, file.bucket(), file.path())
+              return guard.may(caller, Right.READ, file)
                   && analyses.findWithContent(file, analysis.contents().get(i)).isPresent();
             });
   }
@@ -71,7 +71,7 @@ public record RecordingResults(
   /// Returns the newest analysis of a main file that either still has its report or hasn't
   /// succeeded.
   private Optional<StoredAnalysis> find(Caller caller, KeyScope file) {
-    if (file.folder() || !guard.may(caller, Right.READ, file.bucket(), file.path())) {
+    if (file.folder() || !guard.may(caller, Right.READ, file)) {
       return Optional.empty();
     }
     return analyses.index().find(List.of(FileIndex.term(file))).stream()

@@ -1,7 +1,5 @@
 package dev.millrace.analyses;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.client.operation.AnalysisOperations.Input;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ContentTag;
@@ -74,8 +72,7 @@ record StoredAnalysis(
   /// Returns an identifier that is the same for all analyses of the same files with the same
   /// content. If the content is unknown, the job id is used instead, so no other analysis matches.
   String recordingId() {
-    return Sha256.of((input(0) + "\0" + (contents.isEmpty() ? job : contents)).getBytes(UTF_8))
-        .toString();
+    return Sha256.ofText(input(0) + "\0" + (contents.isEmpty() ? job : contents)).toString();
   }
 
   KeyScope input(int index) {

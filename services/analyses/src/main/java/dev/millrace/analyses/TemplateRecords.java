@@ -88,9 +88,7 @@ public final class TemplateRecords {
             caller.administrator() ? Scope.SHARED : Scope.OWN,
             before.map(row -> row.value().revision()).orElse(0L) + 1,
             TemplateJson.compact(template));
-    records.change(
-        before.map(row -> KIND.replace(row, added)).orElseGet(() -> KIND.create(key, added)),
-        audit.entryAsChange(caller, "add-template", name));
+    audit.commit(caller, "add-template", name, KIND.createOrReplace(key, before, added));
     return added;
   }
 
@@ -103,7 +101,7 @@ public final class TemplateRecords {
           "template '%s': not one of yours: run 'millrace templates ls' to list them"
               .formatted(Text.printable(name)));
     }
-    records.change(KIND.delete(key), audit.entryAsChange(caller, "remove-template", name));
+    audit.commit(caller, "remove-template", name, KIND.delete(key));
   }
 
   private static void refuseBuiltIn(String name) {

@@ -263,7 +263,7 @@ public record UnreviewedAnalyses(
   /// system bucket, where uploaded local files are stored under meaningless names.
   private KeyScope shownName(Caller caller, StoredAnalysis analysis) {
     KeyScope main = analysis.input(0);
-    return !main.bucket().system() && guard.may(caller, Right.READ, main.bucket(), main.path())
+    return !main.bucket().system() && guard.may(caller, Right.READ, main)
         ? main
         : KeyScope.of(analysis.bucket(), analysis.path());
   }
@@ -339,7 +339,7 @@ public record UnreviewedAnalyses(
       StoredAnalysis analysis = row.get().value();
       String subject = shownName(caller, analysis).toString();
       if (Stream.of(analysis.resultFolder(), analysis.input(0))
-          .noneMatch(it -> guard.may(caller, Right.WRITE, it.bucket(), it.path()))) {
+          .noneMatch(it -> guard.may(caller, Right.WRITE, it))) {
         return new Marked.Personal(subject);
       }
       Review review = analysis.review().orElseThrow();

@@ -179,8 +179,7 @@ public final class BackupAdmin {
     List<RecordChange> removal =
         new ArrayList<>(disks.disksOf(address).stream().map(DiskRecords::delete).toList());
     removal.add(BackupRecords.TARGETS.delete(address));
-    removal.add(audit.entryAsChange(caller, "remove-backup-target", address));
-    catalogRecords.change(removal);
+    audit.commit(caller, "remove-backup-target", address, removal);
     stop(task -> task.request().target().equals(address));
   }
 
@@ -225,8 +224,7 @@ public final class BackupAdmin {
     replacement.add(
         BackupRecords.TARGETS.replace(
             row, row.value().with(secrets.replacingKey(key).encrypt(keys))));
-    replacement.add(audit.entryAsChange(caller, "replace-recovery-key", address));
-    catalogRecords.change(replacement);
+    audit.commit(caller, "replace-recovery-key", address, replacement);
     return new AddedTarget(address, Optional.of(key.text()), List.of());
   }
 
@@ -248,20 +246,21 @@ public final class BackupAdmin {
     }
     var next =
         new BackupSchedule(request.interval(), request.keep().or(() -> records.schedule().keep()));
-    catalogRecords.change(
-        BackupRecords.SCHEDULE.put(BackupRecords.SINGLETON_KEY, next),
-        audit.entryAsChange(
-            caller,
-            "schedule-backups",
-            word(next.interval()) + " keep=" + next.keep().orElseThrow()));
+    audit.commit(
+        caller,
+        "schedule-backups",
+        word(next.interval()) + " keep=" + next.keep().orElseThrow(),
+        BackupRecords.SCHEDULE.put(BackupRecords.SINGLETON_KEY, next));
     return next;
   }
 
   private void optOut(Caller caller, BackupOperations.BackupOptOut request) {
     catalogRecords.requireFormat(FeatureFormat.RELEASE_09);
-    catalogRecords.change(
-        BackupRecords.OPT_OUT.put(BackupRecords.SINGLETON_KEY, request),
-        audit.entryAsChange(caller, "opt-out-of-backups", request.optedOut() ? "on" : "off"));
+    audit.commit(
+        caller,
+        "opt-out-of-backups",
+        request.optedOut() ? "on" : "off",
+        BackupRecords.OPT_OUT.put(BackupRecords.SINGLETON_KEY, request));
   }
 
   private SnapshotFolder listSnapshotFolder(Caller caller, OfSnapshotFolder request) {
@@ -385,11 +384,8 @@ public final class BackupAdmin {
     if (request.dryRun().orElse(false)) {
       return new BackupReport(Optional.of(restored.snapshot()), Map.of(), notes, List.of());
     }
-    catalogRecords.change(
-        audit.entryAsChange(
-            caller,
-            "resume-store",
-            restored.snapshot() + " restore-access=" + request.restoreAccess()));
+    audit.commit(
+        caller, "resume-store", restored.snapshot() + " restore-access=" + request.restoreAccess());
     suspensions
         .end(request.restoreAccess())
         .forEach(label ->

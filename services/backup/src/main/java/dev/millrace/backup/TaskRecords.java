@@ -65,7 +65,7 @@ final class TaskRecords {
     return running()
         .map(row -> row.value().task())
         .filter(task -> task.id().equals(id))
-        .or(() -> records.get(BackupRecords.ENDED, id).map(Row::value))
+        .or(() -> records.value(BackupRecords.ENDED, id))
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.NO_SUCH_RECORD,
@@ -125,9 +125,7 @@ final class TaskRecords {
       // Write the running task's record. In the same change, set the hold if this task needs it, or
       // else delete any hold that an abandoned task has left.
       records.change(
-          other
-              .map(row -> BackupRecords.RUNNING.replace(row, claim))
-              .orElseGet(() -> BackupRecords.RUNNING.create(BackupRecords.SINGLETON_KEY, claim)),
+          BackupRecords.RUNNING.createOrReplace(BackupRecords.SINGLETON_KEY, other, claim),
           createsSnapshot(claim.task().request())
               ? BackupRecords.HOLD.put(GarbageHold.KEY, new BackupRecords.Hold(id))
               : BackupRecords.HOLD.delete(GarbageHold.KEY));

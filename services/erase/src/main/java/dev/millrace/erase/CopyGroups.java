@@ -5,7 +5,6 @@ import dev.millrace.model.ContentTag;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.catalog.SourceRecords.Source;
@@ -48,7 +47,8 @@ final class CopyGroups {
     int known;
     do {
       known = contents.size();
-      CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_COPY, "")
+      catalog
+          .records(SourceRecords.OF_COPY, "")
           .forEach(record -> addRewritten(SourceRecords.decode(record.value()), contents));
     } while (contents.size() > known);
     List<Copy> found = new ArrayList<>();

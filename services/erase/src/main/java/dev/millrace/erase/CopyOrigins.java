@@ -3,7 +3,6 @@ package dev.millrace.erase;
 import dev.millrace.model.ContentTag;
 import dev.millrace.model.JobId;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.catalog.SourceRecords.Source;
 import dev.millrace.net.Catalog;
@@ -39,7 +38,8 @@ final class CopyOrigins {
     int sizeBefore;
     do {
       sizeBefore = size();
-      CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_COPY, "")
+      catalog
+          .records(SourceRecords.OF_COPY, "")
           .forEach(record -> followCopyRecord(SourceRecords.decode(record.value())));
       if (size() > sizeBefore) {
         VersionScan.all(catalog).map(Source::of).forEach(this::examine);

@@ -1,7 +1,6 @@
 package dev.millrace.erase;
 
 import dev.millrace.base.Bytes;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.catalog.SourceRecords.Source;
 import dev.millrace.net.Catalog;
@@ -20,8 +19,7 @@ import java.util.Optional;
 /// and its `producer()` is the job that created it, if any.
 record CopyTrace(TraceResults results, DerivationClassifier classifier) {
   void run(Catalog catalog) {
-    CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_COPY, "")
-        .forEach(record -> follow(record.value()));
+    catalog.records(SourceRecords.OF_COPY, "").forEach(record -> follow(record.value()));
   }
 
   /// Traces the copy that one source record describes. The record lists the copy itself, followed

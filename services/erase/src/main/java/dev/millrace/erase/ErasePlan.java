@@ -162,7 +162,7 @@ record ErasePlan(
                 link.version()
                     .or(() ->
                         new UncheckedVersionLookup(catalog)
-                            .list(link.scope(), /* allVersions= */ true, Optional.empty())
+                            .allVersions(link.scope())
                             .filter(it -> !it.deleteMarker())
                             .map(Listed::version)
                             .findFirst())

@@ -89,14 +89,14 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
         && !staying.getFirst().current()
         && !staying.getFirst().deleteMarker()
         && !(staying.stream().anyMatch(Listed::nullVersion)
-            && catalog.query(new CatalogQuery.GetBucket(bucket)).settings().replaces());
+            && catalog.bucket(bucket).settings().replaces());
   }
 
   /// Removes the keys in a scope that have only delete markers left.
   void removeLoneMarkers(KeyScope scope) {
     forEachConcurrently(
         new UncheckedVersionLookup(catalog)
-            .list(scope, /* allVersions= */ true, /* after= */ Optional.empty())
+            .allVersions(scope)
             .filter(it -> it.current() && it.deleteMarker()),
         marker -> removeLoneMarkers(scope.bucket(), marker.key()));
   }

@@ -12,7 +12,6 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.runs.RunRecords;
 import java.util.HashMap;
@@ -94,8 +93,7 @@ final class Eraser {
   /// in the target, the parts of its unfinished uploads, and the versions that earlier rounds have
   /// saved, which may already have been destroyed.
   Round search() {
-    List<TracedVersion> earlier =
-        records.stream(TracedVersion.KIND, keyPrefix).map(Row::value).toList();
+    List<TracedVersion> earlier = records.values(TracedVersion.KIND, keyPrefix).toList();
     // The versions to erase include those that belong to the target but have or had another name:
     // `FormerNames` follows moves, and `RenamedFileHistory` follows renames by copy and delete. The
     // latter is given the earlier rounds' conclusions (`lead`: how closely a version is related to
@@ -128,7 +126,7 @@ final class Eraser {
     for (UnfinishedUpload upload : uploads) {
       // Count each part as derived only from the target, which is what `OWN` means.
       versions
-          .list(upload.parts(), /* allVersions= */ true, /* after= */ Optional.empty())
+          .allVersions(upload.parts())
           .forEach(part ->
               trace
                   .results()

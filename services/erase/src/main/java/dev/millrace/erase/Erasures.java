@@ -175,7 +175,7 @@ public final class Erasures implements AutoCloseable {
     // `nowMillis` is raised to cover the target's newest version and the last move into the target.
     OptionalLong newestMillis =
         new UncheckedVersionLookup(parts.catalog())
-            .list(target, /* allVersions= */ true, /* after= */ Optional.empty())
+            .allVersions(target)
             .mapToLong(Listed::storedMillis)
             .max();
     long nowMillis =
@@ -248,7 +248,7 @@ public final class Erasures implements AutoCloseable {
   private void requireNoMove(KeyScope target) {
     if (Moves.pendingRenames(new Records(parts.catalog())).stream()
         .flatMap(rename -> Stream.of(rename.from(), rename.to()))
-        .anyMatch(name -> name.covers(target) || target.covers(name))) {
+        .anyMatch(name -> name.overlaps(target))) {
       throw new MillraceException(
           ErrorCode.BUSY,
           Text.printable(target.toString())

@@ -95,7 +95,8 @@ record JobTrace(
       this.unscannedContents = unscannedContents;
       this.job = job;
       this.erasedBaseNames = erasedBaseNames;
-      CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_JOB, job.id() + "/")
+      catalog
+          .records(SourceRecords.OF_JOB, job.id() + "/")
           .forEach(record -> {
             table = table.or(() -> SourceRecords.table(record));
             SourceRecords.decode(record.value())

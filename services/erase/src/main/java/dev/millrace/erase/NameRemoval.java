@@ -13,7 +13,6 @@ import dev.millrace.records.feed.Feed;
 import dev.millrace.rules.RuleRecords;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
@@ -61,7 +60,7 @@ record NameRemoval(Catalog catalog, IdSource ids) {
   private boolean allMovedVersionsAreGone(MoveRecord move) {
     List<VersionId> ids = FormerNames.versionsMovedIn(move);
     return new UncheckedVersionLookup(catalog)
-        .list(FormerNames.currentName(catalog, move), true, Optional.empty())
+        .allVersions(FormerNames.currentName(catalog, move))
         .noneMatch(it -> !it.deleteMarker() && ids.contains(it.version()));
   }
 }

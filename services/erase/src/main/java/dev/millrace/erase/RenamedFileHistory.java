@@ -124,7 +124,7 @@ final class RenamedFileHistory {
     for (KeyScope scope : scopes) {
       boolean deleted = false;
       // Stop at `MAX_VERSIONS`, because an erasure's search fails above that limit anyway.
-      for (var all = versions.list(scope, /* allVersions= */ true, Optional.empty()).iterator();
+      for (var all = versions.allVersions(scope).iterator();
           all.hasNext() && count <= Eraser.MAX_VERSIONS; ) {
         Listed entry = all.next();
         KeyScope name = KeyScope.of(scope.bucket(), entry.key());
@@ -224,7 +224,7 @@ final class RenamedFileHistory {
         copy,
         _ ->
             versions
-                .list(copy.name(), /* allVersions= */ true, Optional.empty())
+                .allVersions(copy.name())
                 .takeWhile(entry -> !entry.deleteMarker())
                 .anyMatch(entry -> entry.version().equals(copy.id())));
   }

@@ -1,7 +1,6 @@
 package dev.millrace.erase;
 
 import dev.millrace.model.VersionId;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.catalog.SourceRecords.Source;
 import dev.millrace.net.Catalog;
@@ -23,7 +22,8 @@ record RenamedSources(Catalog catalog, TraceResults results) {
   /// is known to be gone.
   void run() {
     Map<VersionId, List<Source>> copiesBySource = new HashMap<>();
-    CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_COPY, "")
+    catalog
+        .records(SourceRecords.OF_COPY, "")
         .map(record -> SourceRecords.decode(record.value()))
         .filter(row -> CopyTrace.isCompleteCopy(row.getFirst(), row.get(1)))
         .filter(

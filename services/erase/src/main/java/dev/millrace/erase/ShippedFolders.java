@@ -28,7 +28,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
@@ -54,7 +53,7 @@ public record ShippedFolders(Catalog catalog, ContentStore content) {
   Stream<List<RecordChange>> missingSourceRecords(Consumer<KeyScope> onUnreadable) {
     var versions = new UncheckedVersionLookup(catalog);
     return versions
-        .list(new KeyScope(BucketName.PROGRAMS, ""), true, Optional.empty())
+        .allVersions(new KeyScope(BucketName.PROGRAMS, ""))
         .filter(it -> !ProgramFiles.isPermanent(BucketName.PROGRAMS, it.key()))
         .filter(it ->
             catalog

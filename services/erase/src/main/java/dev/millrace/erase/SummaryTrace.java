@@ -68,7 +68,7 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
         .distinct()
         .flatMap(name ->
             versions
-                .list(name, /* allVersions= */ true, /* after= */ Optional.empty())
+                .allVersions(name)
                 .flatMap(listed -> versions.find(listed.in(name.bucket())).stream()))
         .filter(it -> it.stored().producer().isEmpty() && it.sizeBytes() <= MAX_BYTES)
         .forEach(summary -> examine(summary, byName));
@@ -78,7 +78,7 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
   private Stream<KeyScope> summariesOf(KeyScope folder) {
     Catalog catalog = versions.catalog();
     return Stream.of(Report.FILE, COHORT_FILE)
-        .map(file -> new KeyScope(folder.bucket(), folder.path() + file))
+        .map(file -> folder.resolve(file))
         .flatMap(name ->
             Stream.concat(
                 Stream.of(name),
@@ -118,7 +118,7 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
     // Versions are listed newest first, so `reduce` keeps the first that isn't newer than the
     // summary.
     return versions
-        .list(report, /* allVersions= */ true, /* after= */ Optional.empty())
+        .allVersions(report)
         .filter(it -> !it.deleteMarker())
         .reduce((newer, older) -> newer.createdMillis() <= summary.createdMillis() ? newer : older)
         .flatMap(it -> results.derivationWithName(it.version()));

@@ -115,14 +115,14 @@ public final class ChangePreviews {
   /// Forecasts storing a job's results at `request.target()`. The sources are the job's inputs.
   private Forecast results(Caller caller, PreviewOperations.Results request) {
     KeyScope target = request.target();
-    if (!permissions.may(caller, Right.WRITE, target.bucket(), target.path())) {
+    if (!permissions.may(caller, Right.WRITE, target)) {
       return new Forecast(List.of());
     }
     // Use the sources only if the caller can read them all. Otherwise the response would reveal who
     // can read a source that the caller can't.
     boolean readable =
         requireWithinLimit(request.sources())
-            .allMatch(it -> permissions.may(caller, Right.READ, it.bucket(), it.path()));
+            .allMatch(it -> permissions.may(caller, Right.READ, it));
     return collect(
         caller,
         target.bucket(),
@@ -162,7 +162,7 @@ public final class ChangePreviews {
       Optional<Long> undoneMillis,
       Consumer<WriteForecast> changes) {
     Set<Foreseen> entries = new LinkedHashSet<>();
-    Bucket bucket = catalog.query(new CatalogQuery.GetBucket(name));
+    Bucket bucket = catalog.bucket(name);
     changes.accept(
         new WriteForecast(
             catalog,
@@ -182,7 +182,7 @@ public final class ChangePreviews {
   /// destination. A restore from the trash needs READ and DELETE on the file itself.
   private boolean mayCopyOrUndelete(Caller caller, BucketName bucket, Arrival file) {
     ObjectRef source = file.source().orElse(ObjectRef.current(bucket, file.key()));
-    return permissions.may(caller, Right.READ, source.bucket(), source.key().value())
+    return permissions.may(caller, Right.READ, source)
         && permissions.may(
             caller,
             file.source().isPresent() ? Right.WRITE : Right.DELETE,

@@ -67,8 +67,8 @@ public final class FileUses {
   /// in only for its creator, so its presence shows that the link is the caller's.
   private UseOperations.Uses uses(Caller caller, KeyScope scope) {
     // The caller needs either permission: DELETE or READ.
-    if (!permissions.may(caller, Right.DELETE, scope.bucket(), scope.path())) {
-      permissions.require(caller, Right.READ, scope.bucket(), scope.path());
+    if (!permissions.may(caller, Right.DELETE, scope)) {
+      permissions.require(caller, Right.READ, scope);
     }
     List<FileLink> all = fileLinks.within(List.of(scope));
     List<Link> activeLinks =
@@ -115,9 +115,7 @@ public final class FileUses {
   }
 
   private List<KeyScope> readable(Caller caller, Paths request) {
-    return scopes(request).stream()
-        .filter(it -> permissions.may(caller, Right.READ, it.bucket(), it.path()))
-        .toList();
+    return scopes(request).stream().filter(it -> permissions.may(caller, Right.READ, it)).toList();
   }
 
   static List<KeyScope> scopes(Paths request) {

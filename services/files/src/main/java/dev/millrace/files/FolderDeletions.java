@@ -94,9 +94,7 @@ public final class FolderDeletions implements MoveParticipant {
   }
 
   private Stream<Listed> currentDeleteMarkers(KeyScope folder) {
-    return versions
-        .list(folder, true, Optional.empty())
-        .filter(it -> it.current() && it.deleteMarker());
+    return versions.allVersions(folder).filter(it -> it.current() && it.deleteMarker());
   }
 
   /// Deletes the recorded deletion periods of a folder and its subfolders.

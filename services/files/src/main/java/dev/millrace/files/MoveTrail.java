@@ -7,7 +7,6 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.UncheckedVersionLookup;
@@ -137,7 +136,6 @@ public record MoveTrail(Catalog catalog) {
 
   private Stream<MoveRecord> ofKey(String kind, KeyScope name) {
     // A NUL ends the name in a record's key, so this prefix doesn't match longer names.
-    return CatalogQuery.ListRecords.all(catalog::query, kind, name + "\0")
-        .map(it -> MoveRecord.decode(it.value()));
+    return catalog.records(kind, name + "\0").map(it -> MoveRecord.decode(it.value()));
   }
 }

@@ -78,7 +78,7 @@ public final class NameHistories {
   }
 
   private boolean mayRead(Caller caller, KeyScope name) {
-    return permissions.may(caller, Right.READ, name.bucket(), name.path());
+    return permissions.may(caller, Right.READ, name);
   }
 
   private String displayName(Caller caller, KeyScope name) {
@@ -296,11 +296,11 @@ public final class NameHistories {
   }
 
   private static ObjectRef ref(KeyScope name, VersionId id) {
-    return new ObjectRef(name.bucket(), new ObjectKey(name.path()), Optional.of(id));
+    return name.ref(Optional.of(id));
   }
 
   private Bucket bucket(BucketName name) {
-    return catalog.query(new CatalogQuery.GetBucket(name));
+    return catalog.bucket(name);
   }
 
   /// Predicts the consequences of the writes that a restore would make. A write with a source

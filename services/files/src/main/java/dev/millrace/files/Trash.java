@@ -22,7 +22,6 @@ import dev.millrace.model.KeyHistory;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.catalog.CatalogCommand;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
@@ -95,7 +94,7 @@ public final class Trash {
   }
 
   private KeyScope requireDeletable(Caller caller, KeyScope scope) {
-    permissions.require(caller, Right.DELETE, scope.bucket(), scope.path());
+    permissions.require(caller, Right.DELETE, scope);
     return scope;
   }
 
@@ -115,10 +114,7 @@ public final class Trash {
     // Either read or delete permission on a path is enough.
     List<KeyScope> scopes =
         FileUses.scopes(paths).stream()
-            .map(it ->
-                permissions.may(caller, Right.READ, it.bucket(), it.path())
-                    ? it
-                    : requireDeletable(caller, it))
+            .map(it -> permissions.may(caller, Right.READ, it) ? it : requireDeletable(caller, it))
             .toList();
     List<KeyScope> above =
         scopes.stream().flatMap(it -> it.withAncestors().stream()).distinct().toList();
@@ -141,7 +137,7 @@ public final class Trash {
   /// too.
   private void requirePurge(Caller caller, KeyScope scope) {
     permissions.requireDestroy(caller, scope.bucket(), scope.path());
-    permissions.require(caller, Right.READ, scope.bucket(), scope.path());
+    permissions.require(caller, Right.READ, scope);
   }
 
   /// Previews a purge without changing anything. The result lists what would happen to each file,
@@ -151,7 +147,7 @@ public final class Trash {
     var deletionTimes = new LongSummaryStatistics();
     for (KeyScope scope : FileUses.scopes(paths)) {
       requirePurge(caller, scope);
-      Bucket bucket = catalog.query(new CatalogQuery.GetBucket(scope.bucket()));
+      Bucket bucket = catalog.bucket(scope.bucket());
       versions
           .histories(scope, Optional.empty())
           .filter(it -> !it.trash().isEmpty())
@@ -239,7 +235,7 @@ public final class Trash {
     return new Purged(
         Collections.frequency(outcomes, Outcome.DESTROYED),
         Collections.frequency(outcomes, Outcome.LOCKED),
-        page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key().value()));
+        page.next().map(it -> it.key().value()));
   }
 
   /// Destroys the trashed versions of one key, oldest first. The delete marker thus goes last, so

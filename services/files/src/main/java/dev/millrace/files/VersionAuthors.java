@@ -42,7 +42,7 @@ public record VersionAuthors(Catalog catalog, PermissionCheck rights, Audit audi
   private HistoryOperations.Authors authors(Caller caller, HistoryOperations.OfVersions request) {
     List<ObjectVersion> versions =
         HistoryOperations.requireBatch(request.versions()).stream()
-            .filter(it -> rights.may(caller, Right.READ, it.bucket(), it.key().value()))
+            .filter(it -> rights.may(caller, Right.READ, it))
             .flatMap(it ->
                 UncheckedVersionLookup.unlessMissing(
                     () -> catalog.query(new CatalogQuery.GetVersion(it)))

@@ -14,7 +14,6 @@ import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.rights.accounts.FileReaderLookup;
@@ -192,8 +191,7 @@ public final class WriteForecast {
             readers.add(name);
           }
         };
-    UncheckedVersionLookup.unlessMissing(
-            () -> catalog.query(new CatalogQuery.GetBucket(folder.bucket())))
+    UncheckedVersionLookup.unlessMissing(() -> catalog.bucket(folder.bucket()))
         .ifPresent(
             it -> new WriteForecast(catalog, it, clock, collect).storeResults(folder, List.of()));
     return readers;

@@ -43,7 +43,7 @@ public final class Exports {
                   .flatMap(row -> view.apply(row).stream())
                   .map(RecordJson::fields)
                   .toList(),
-              page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key()));
+              page.next().map(Row::key));
         });
   }
 

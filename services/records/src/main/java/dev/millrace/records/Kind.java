@@ -64,6 +64,11 @@ public record Kind<T extends Record>(String name, Class<T> type, Access access, 
         name, read.key(), OptionalLong.of(read.revision()), encode(value), format);
   }
 
+  /// Like [#replace] if the record existed when it was read, and otherwise like [#create].
+  public RecordChange createOrReplace(String key, Optional<Row<T>> read, T value) {
+    return put(key, value).expecting(read.map(Row::revision).orElse(0L));
+  }
+
   /// Returns a change that deletes a record if it exists.
   public RecordChange delete(String key) {
     return new RecordChange(name, key, OptionalLong.empty(), Optional.empty(), 0);

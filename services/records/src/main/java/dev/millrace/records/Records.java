@@ -38,6 +38,21 @@ public final class Records {
     return catalog.query(new CatalogQuery.GetRecord(kind.name(), key)).map(kind::decode);
   }
 
+  /// Like [#get], for callers that don't need the record's revision.
+  public <T extends Record> Optional<T> value(Kind<T> kind, String key) {
+    return get(kind, key).map(Row::value);
+  }
+
+  /// Like [#stream], for callers that need neither keys nor revisions.
+  public <T extends Record> Stream<T> values(Kind<T> kind, String prefix) {
+    return stream(kind, prefix).map(Row::value);
+  }
+
+  /// Up to `limit` of the first records whose keys begin with `prefix`.
+  public <T extends Record> List<Row<T>> first(Kind<T> kind, String prefix, int limit) {
+    return list(kind, prefix, Optional.empty(), limit).entries();
+  }
+
   /// A page of the records whose keys begin with `prefix`, in the order of their keys.
   public <T extends Record> Page<Row<T>> list(
       Kind<T> kind, String prefix, Optional<String> after, int limit) {
@@ -53,7 +68,7 @@ public final class Records {
 
   /// Streams any number of records whose keys begin with `prefix`, one page at a time.
   public <T extends Record> Stream<Row<T>> stream(Kind<T> kind, String prefix) {
-    return CatalogQuery.ListRecords.all(catalog::query, kind.name(), prefix).map(kind::decode);
+    return catalog.records(kind.name(), prefix).map(kind::decode);
   }
 
   /// Whether any record's key starts with `prefix`. It parses no JSON.

@@ -11,7 +11,6 @@ import dev.millrace.net.Catalog;
 import dev.millrace.net.StorePause;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// After a store is restored from a backup, its accounts are disabled, as is the access that bucket
 /// policies and ACLs grant, because they may have been revoked since. This class remembers the
@@ -83,7 +82,7 @@ public final class Suspensions {
   }
 
   private List<Row<Suspension>> firstPage() {
-    return records.list(KIND, "", Optional.empty(), Limits.PAGE_ENTRIES).entries();
+    return records.first(KIND, "", Limits.PAGE_ENTRIES);
   }
 
   /// Whether the suspended record still exists, and hasn't been written since its suspension.

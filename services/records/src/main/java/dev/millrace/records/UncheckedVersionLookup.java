@@ -45,9 +45,7 @@ public record UncheckedVersionLookup(Catalog catalog) {
 
   /// Whether a bucket exists, and is not a later one with the same name.
   public boolean hasBucket(BucketName name, long id) {
-    return Failures.emptyOn(
-            ErrorCode.NO_SUCH_BUCKET,
-            () -> catalog.query(new CatalogQuery.GetBucket(name)).id() == id)
+    return Failures.emptyOn(ErrorCode.NO_SUCH_BUCKET, () -> catalog.bucket(name).id() == id)
         .orElse(false);
   }
 
@@ -60,11 +58,20 @@ public record UncheckedVersionLookup(Catalog catalog) {
     return list(scope, false, Optional.empty());
   }
 
+  /// Whether a scope contains a file that is not deleted.
+  public boolean hasFiles(KeyScope scope) {
+    return currentVersions(scope).findAny().isPresent();
+  }
+
+  /// All versions and delete markers, by key, and newest first within a key.
+  public Stream<Listed> allVersions(KeyScope scope) {
+    return list(scope, true, Optional.empty());
+  }
+
   /// Whether a scope contains no files, not even deleted ones. Folder markers (empty objects whose
   /// keys end in `/`) don't count.
   public boolean isVacant(KeyScope scope) {
-    return list(scope, true, Optional.empty())
-        .allMatch(it -> it.key().value().endsWith("/") && it.sizeBytes() == 0);
+    return allVersions(scope).allMatch(it -> it.key().value().endsWith("/") && it.sizeBytes() == 0);
   }
 
   /// Whether a file was stored, moved here or put in the trash after the user previewed an
@@ -79,8 +86,7 @@ public record UncheckedVersionLookup(Catalog catalog) {
     if (cutoff.isEmpty() || file.path().isEmpty()) {
       return false;
     }
-    var newest =
-        new CatalogQuery.GetVersion(ObjectRef.current(file.bucket(), new ObjectKey(file.path())));
+    var newest = new CatalogQuery.GetVersion(file.current());
     return unlessMissing(() -> catalog.query(newest))
         .filter(
             it -> !file.folder() || (it instanceof StoredVersion stored && stored.sizeBytes() > 0))
@@ -90,7 +96,7 @@ public record UncheckedVersionLookup(Catalog catalog) {
 
   /// The versions and delete markers of one key, newest first.
   public List<Listed> history(BucketName bucket, ObjectKey key) {
-    return list(KeyScope.of(bucket, key), true, Optional.empty())
+    return allVersions(KeyScope.of(bucket, key))
         .takeWhile(entry -> entry.key().equals(key))
         .toList();
   }

@@ -118,8 +118,7 @@ record AnalysisAction(
 
   private ObjectRef requireReadableVersion(ObjectRef file) {
     var found = parts.versions().find(file);
-    if (found.isEmpty()
-        || !parts.guard().may(owner, Right.READ, file.bucket(), file.key().value())) {
+    if (found.isEmpty() || !parts.guard().may(owner, Right.READ, file)) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_KEY,
           "template: %s is missing, or %s may not read it: store it, or give the rule another template"
@@ -236,10 +235,7 @@ record AnalysisAction(
   private boolean hasDeletionSince(TrackedFile file, long millis) {
     return parts
         .versions()
-        .list(
-            new KeyScope(scope.output().bucket(), resultKey(file) + "/"),
-            /* allVersions= */ true,
-            /* after= */ Optional.empty())
+        .allVersions(new KeyScope(scope.output().bucket(), resultKey(file) + "/"))
         .anyMatch(it -> it.current() && it.deleteMarker() && it.createdMillis() > millis);
   }
 

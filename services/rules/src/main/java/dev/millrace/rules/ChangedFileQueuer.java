@@ -257,10 +257,7 @@ record ChangedFileQueuer(
     return rule.options().eachVersion()
         ? parts
             .versions()
-            .list(
-                KeyScope.of(rule.definition().bucket(), key),
-                /* allVersions= */ true,
-                /* after= */ Optional.empty())
+            .allVersions(KeyScope.of(rule.definition().bucket(), key))
             .filter(version -> !version.deleteMarker())
             .map(version -> TrackedFile.of(key, version.version()))
         : Stream.of(TrackedFile.of(key));

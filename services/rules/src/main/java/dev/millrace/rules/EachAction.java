@@ -149,7 +149,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
       // disappears, and after an upgrade from a release before 0.5, which ignored the log.
       return DeltaNames.enclosingFolders(scope.input().path()).stream()
           .map(root -> new KeyScope(scope.bucket(), root + DeltaNames.LOG))
-          .filter(log -> parts.versions().currentVersions(log).findAny().isPresent())
+          .filter(log -> parts.versions().hasFiles(log))
           .findAny()
           .map(_ -> DeltaNames.LOG);
     }

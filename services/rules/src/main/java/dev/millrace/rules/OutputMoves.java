@@ -151,8 +151,7 @@ final class OutputMoves {
   }
 
   private Optional<KeyScope> inOutputFolder(String path) {
-    return emptyOnPermanentError(
-        () -> new KeyScope(scope.output().bucket(), scope.output().path() + path));
+    return emptyOnPermanentError(() -> scope.output().resolve(path));
   }
 
   /// Returns the rename of a whole output folder, if that is safe. The rename is made without
@@ -182,7 +181,7 @@ final class OutputMoves {
 
   /// Whether a file won't move, because its new name is taken.
   private boolean isSkipped(Renamed file) {
-    return move.skips() && versions.currentVersions(file.to()).findAny().isPresent();
+    return move.skips() && versions.hasFiles(file.to());
   }
 
   /// Whether an input is in a folder, after following any moves since its output was made.
@@ -254,7 +253,7 @@ final class OutputMoves {
     // file that had this name.
     Set<VersionId> versionsOfFile =
         versions
-            .list(file.from(), /* allVersions= */ true, /* after= */ Optional.empty())
+            .allVersions(file.from())
             .takeWhile(it -> !it.deleteMarker())
             .map(Listed::version)
             .collect(Collectors.toSet());
@@ -326,7 +325,7 @@ final class OutputMoves {
         ownership.outputPathAfterMove(
             file.bucket(), version.map(id -> TrackedFile.of(key, id)).orElse(TrackedFile.of(key)));
     return emptyOnPermanentError(() -> ownership.outputLocation(name))
-        .orElseGet(() -> new KeyScope(scope.output().bucket(), scope.output().path() + name));
+        .orElseGet(() -> scope.output().resolve(name));
   }
 
   /// Applies `query` to the rename of a file. The rename of a folder is first split into a rename

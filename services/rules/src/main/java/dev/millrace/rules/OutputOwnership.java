@@ -89,8 +89,7 @@ final class OutputOwnership {
 
   /// Returns the full location of an output, given its path relative to the output folder.
   KeyScope outputLocation(String output) {
-    return new KeyScope(
-        scope.output().bucket(), scope.output().path() + output + (outputsAreFolders() ? "/" : ""));
+    return scope.output().resolve(output + (outputsAreFolders() ? "/" : ""));
   }
 
   boolean isInput(KeyScope file) {

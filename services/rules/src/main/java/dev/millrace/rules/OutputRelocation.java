@@ -219,8 +219,7 @@ final class OutputRelocation {
   }
 
   private static boolean touches(Renamed rename, KeyScope place) {
-    return Stream.of(rename.from(), rename.to())
-        .anyMatch(it -> it.covers(place) || place.covers(it));
+    return Stream.of(rename.from(), rename.to()).anyMatch(it -> it.overlaps(place));
   }
 
   /// Moves the batch's outputs, and then applies its changes to the ledger.

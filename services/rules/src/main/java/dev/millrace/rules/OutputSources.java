@@ -7,7 +7,6 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
-import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.StoredVersion;
@@ -150,12 +149,11 @@ final class OutputSources {
         .filter(
             move -> !move.whole() && ref.version().filter(move.versions()::contains).isPresent())
         .reduce((_, later) -> later)
-        .map(move ->
-            new ObjectRef(move.to().bucket(), new ObjectKey(move.to().path()), move.copy()));
+        .map(move -> move.to().ref(move.copy()));
   }
 
   private Optional<KeyScope> existing(ObjectRef ref) {
     return Optional.of(KeyScope.of(ref.bucket(), ref.key()))
-        .filter(name -> parts.versions().currentVersions(name).findAny().isPresent());
+        .filter(name -> parts.versions().hasFiles(name));
   }
 }

@@ -172,7 +172,7 @@ public final class RuleAdmin {
   private OrphanedOutputs orphans(Caller caller, RuleName name) {
     StoredRule rule = find(caller, name).value();
     KeyScope output = rule.scope().output();
-    parts.guard().require(caller, Right.READ, output.bucket(), output.path());
+    parts.guard().require(caller, Right.READ, output);
     return new OrphanedOutputs(parts, rule, parts.trackedFiles(rule), parts.action(rule, caller));
   }
 
@@ -199,8 +199,7 @@ public final class RuleAdmin {
               .orElse(List.of(input, output));
       if (rule.isManagedBy(caller) && !folders.isEmpty()) {
         managedRules.add(views.status(rule));
-      } else if (folders.stream()
-          .anyMatch(it -> parts.guard().may(caller, Right.READ, it.bucket(), it.path()))) {
+      } else if (folders.stream().anyMatch(it -> parts.guard().may(caller, Right.READ, it))) {
         others.add(views.summary(rule));
       }
     }

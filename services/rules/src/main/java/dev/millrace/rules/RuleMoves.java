@@ -220,7 +220,7 @@ public final class RuleMoves implements MoveParticipant {
       // to a folder that they can read.
       if (!rule.isManagedBy(move.caller())
           && !(to.bucket().equals(from.bucket())
-              && parts.guard().may(move.caller(), Right.READ, to.bucket(), to.path()))) {
+              && parts.guard().may(move.caller(), Right.READ, to))) {
         return Optional.of("only its owner or an administrator can move it there");
       }
     }
@@ -255,8 +255,7 @@ public final class RuleMoves implements MoveParticipant {
   /// case if the folder doesn't move, if the owner has the permission at the new name, or if the
   /// grant moves with the folder. Grants move unless `leaveRights` is set.
   private boolean keepsPermission(Move move, Caller owner, Right right, KeyScope folder) {
-    return move.newNameOf(folder).stream()
-            .allMatch(to -> parts.guard().may(owner, right, to.bucket(), to.path()))
+    return move.newNameOf(folder).stream().allMatch(to -> parts.guard().may(owner, right, to))
         || (!move.leaveRights()
             && owner.grants().stream()
                 .filter(grant -> grant.allows(right, folder.bucket(), folder.path()))

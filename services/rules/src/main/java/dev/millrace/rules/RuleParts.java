@@ -20,7 +20,6 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.DeltaTables;
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.feed.Feed;
 import dev.millrace.rights.guard.Guard;
@@ -93,9 +92,8 @@ public record RuleParts(
     RuleScope scope = rule.scope();
     return Moves.pendingRenames(records()).stream()
         .flatMap(rename -> Stream.of(rename.from(), rename.to()))
-        .anyMatch(name ->
-            Stream.of(scope.input(), scope.output())
-                .anyMatch(it -> it.covers(name) || name.covers(it)));
+        .anyMatch(
+            name -> Stream.of(scope.input(), scope.output()).anyMatch(it -> it.overlaps(name)));
   }
 
   void cancelJobs(StoredRule rule, Predicate<JobId> shouldCancel) {
@@ -107,7 +105,7 @@ public record RuleParts(
   }
 
   Stream<StoredRule> rules() {
-    return records().stream(StoredRule.KIND, "").map(Row::value);
+    return records().values(StoredRule.KIND, "");
   }
 
   /// Returns the other rules whose output names could collide with this rule's.
@@ -136,7 +134,7 @@ public record RuleParts(
   /// recreated under the same name gets a new id.
   List<Long> bucketIds(RuleDefinition rule) {
     return Stream.of(rule.bucket(), rule.outputBucket())
-        .map(name -> catalog.query(new CatalogQuery.GetBucket(name)).id())
+        .map(name -> catalog.bucket(name).id())
         .toList();
   }
 
@@ -178,8 +176,7 @@ public record RuleParts(
       require(owner, Right.DELETE, scope.output());
     }
     // `replaces()` means that the bucket's versioning is off or suspended.
-    if (options.eachVersion()
-        && catalog.query(new CatalogQuery.GetBucket(rule.bucket())).settings().replaces()) {
+    if (options.eachVersion() && catalog.bucket(rule.bucket()).settings().replaces()) {
       throw MillraceException.invalid(
           "bucket '%s': it is unversioned, so the rule can't write an output per version: enable versioning"
               .formatted(rule.bucket()));
@@ -187,7 +184,7 @@ public record RuleParts(
   }
 
   private void require(Caller owner, Right right, KeyScope folder) {
-    if (!guard.may(owner, right, folder.bucket(), folder.path())) {
+    if (!guard.may(owner, right, folder)) {
       throw denied(
           "%s: %s doesn't have permission to %s there: ask an administrator"
               .formatted(

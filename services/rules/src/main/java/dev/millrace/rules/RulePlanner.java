@@ -249,10 +249,7 @@ record RulePlanner(
     return quietMillis() > 0
         && parts
             .versions()
-            .list(
-                KeyScope.of(version.bucket(), version.key()),
-                /* allVersions= */ true,
-                /* after= */ Optional.empty())
+            .allVersions(KeyScope.of(version.bucket(), version.key()))
             .takeWhile(newer -> !newer.version().equals(version.id()))
             .reduce((_, older) -> older)
             .filter(next -> !next.deleteMarker() && next.createdMillis() < quietEndMillis(version))

@@ -158,10 +158,7 @@ public record RuleRecords(Records records) {
 
   private String firstFailedFiles(StoredRule rule) {
     String prefix = TrackedFileStore.statePrefix(rule.id(), TrackedFile.State.FAILED);
-    return records
-        .list(TrackedFileStore.BY_STATE, prefix, Optional.empty(), MAX_NAMED_FILES)
-        .entries()
-        .stream()
+    return records.first(TrackedFileStore.BY_STATE, prefix, MAX_NAMED_FILES).stream()
         .map(row ->
             Text.printable(
                 rule.definition().bucket() + "/" + row.value().input(), Limits.KEY_BYTES))
@@ -218,6 +215,6 @@ public record RuleRecords(Records records) {
   }
 
   private Stream<StoredRule> rules() {
-    return records.stream(StoredRule.KIND, "").map(Row::value);
+    return records.values(StoredRule.KIND, "");
   }
 }

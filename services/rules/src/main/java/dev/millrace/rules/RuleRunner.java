@@ -8,7 +8,6 @@ import dev.millrace.net.Registration;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.duty.DutyRun;
-import dev.millrace.records.Row;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -89,11 +88,7 @@ public final class RuleRunner {
     TrackedFileStore trackedFiles = parts.trackedFiles(rule);
     // Stop if the rule has been edited or removed since it was read. A later edit needs no check
     // here, because it makes the commits of `trackedFiles` fail.
-    if (!parts
-        .records()
-        .get(StoredRule.KIND, rule.name())
-        .map(Row::value)
-        .equals(Optional.of(rule))) {
+    if (!parts.records().value(StoredRule.KIND, rule.name()).equals(Optional.of(rule))) {
       return;
     }
     Optional<ErrorMessage> problem;

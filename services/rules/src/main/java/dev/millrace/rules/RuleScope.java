@@ -74,7 +74,7 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
   /// Returns whether one rule's output folder is or contains the other's, so that their outputs
   /// could have the same key.
   boolean sharesOutput(RuleScope other) {
-    return output.covers(other.output) || other.output.covers(output);
+    return output.overlaps(other.output);
   }
 
   /// Returns whether any file in `folder` could be an input of this rule. That is so if `folder` is

@@ -176,7 +176,7 @@ record RuleViews(RuleParts parts) {
   RuleDetails details(Caller caller, StoredRule rule) {
     TrackedFileStore trackedFiles = parts.trackedFiles(rule);
     KeyScope input = rule.scope().input();
-    boolean mayListFiles = parts.guard().may(caller, Right.READ, input.bucket(), input.path());
+    boolean mayListFiles = parts.guard().may(caller, Right.READ, input);
     return new RuleDetails(
         status(rule),
         rule.definition(),

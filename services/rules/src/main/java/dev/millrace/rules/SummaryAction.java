@@ -22,7 +22,6 @@ import dev.millrace.model.Program;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.quota.Quota;
 import dev.millrace.records.DeltaTables;
-import dev.millrace.records.Row;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -118,10 +117,7 @@ record SummaryAction(EachAction each) implements RuleAction {
   /// @throws MillraceException of a retryable kind if the rule or its files have changed
   void write(StoredRule rule, TrackedFileStore trackedFiles) {
     RuleScope scope = each.scope();
-    ObjectRef output =
-        ObjectRef.current(
-            scope.output().bucket(),
-            new ObjectKey(scope.output().path() + rule.summaryName().orElseThrow()));
+    ObjectRef output = scope.output().resolve(rule.summaryName().orElseThrow()).current();
     Optional<Long> cutoff = each.parts().cutoff();
     Optional<StoredVersion> existingSummary = each.parts().versions().find(output);
     Optional<JobSpec> producingJob =
@@ -225,11 +221,7 @@ record SummaryAction(EachAction each) implements RuleAction {
     JobInfo job = progress.job();
     while (!job.state().ended()) {
       // Cancel if the stored rule no longer equals `rule`, or if an erasure is in progress.
-      if (!each.parts()
-              .records()
-              .get(StoredRule.KIND, rule.name())
-              .map(Row::value)
-              .equals(Optional.of(rule))
+      if (!each.parts().records().value(StoredRule.KIND, rule.name()).equals(Optional.of(rule))
           || each.parts().erasing().getAsBoolean()) {
         var _ = jobs.cancel(job.id());
         throw new MillraceException(ErrorCode.UNAVAILABLE, "rule: it has changed: try again");

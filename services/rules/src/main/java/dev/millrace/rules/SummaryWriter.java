@@ -29,7 +29,6 @@ import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.quota.Quota;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Kind;
-import dev.millrace.records.Row;
 import dev.millrace.tables.Source;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -88,8 +87,7 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
   Written lastWritten() {
     return parts
         .records()
-        .get(KIND, rule.id())
-        .map(Row::value)
+        .value(KIND, rule.id())
         .orElse(new Written(0, Optional.empty(), Optional.empty(), Optional.of(0L)));
   }
 

@@ -92,7 +92,7 @@ final class TrackedFileStore {
   }
 
   Optional<TrackedFile> file(ObjectKey key) {
-    return records.get(FILES, id + "/" + key).map(Row::value);
+    return records.value(FILES, id + "/" + key);
   }
 
   /// Returns the files whose key is `name`, with or without an extension.
@@ -120,23 +120,18 @@ final class TrackedFileStore {
   Stream<TrackedFile> files(TrackedFile.State state) {
     return progress().count(state) == 0
         ? Stream.empty()
-        : records.stream(BY_STATE, statePrefix(id, state)).map(Row::value);
+        : records.values(BY_STATE, statePrefix(id, state));
   }
 
   List<TrackedFile> files(JobId job) {
-    return records.stream(BY_STATE, id + "/" + job + "/").map(Row::value).toList();
+    return records.values(BY_STATE, id + "/" + job + "/").toList();
   }
 
   Optional<TrackedFile> firstQueued() {
     return progress().count(TrackedFile.State.QUEUED) == 0
         ? Optional.empty()
         : records
-            .list(
-                BY_STATE,
-                statePrefix(id, TrackedFile.State.QUEUED),
-                /* after= */ Optional.empty(),
-                /* limit= */ 1)
-            .entries()
+            .first(BY_STATE, statePrefix(id, TrackedFile.State.QUEUED), /* limit= */ 1)
             .stream()
             .map(Row::value)
             .findFirst();

@@ -1,7 +1,5 @@
 package dev.millrace.sharing;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.client.PublicLinks;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ContentTag;
@@ -11,7 +9,6 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.catalog.VacatedLink;
 import dev.millrace.net.Catalog;
@@ -190,7 +187,7 @@ public final class FileLinks {
   }
 
   long bucketId(BucketName bucket) {
-    return catalog.query(new CatalogQuery.GetBucket(bucket)).id();
+    return catalog.bucket(bucket).id();
   }
 
   /// Returns whether a link has nothing to serve because its file or folder is deleted.
@@ -226,11 +223,11 @@ public final class FileLinks {
   }
 
   private Optional<VacatedLink> vacated(String id) {
-    return records.get(StoredLink.VACATED, vacatedKey(id)).map(Row::value);
+    return records.value(StoredLink.VACATED, vacatedKey(id));
   }
 
   private static String vacatedKey(String id) {
-    return Sha256.of(id.getBytes(UTF_8)).toString();
+    return Sha256.ofText(id).toString();
   }
 
   private static boolean isSameFile(VacatedLink vacated, Listed file) {
@@ -241,8 +238,7 @@ public final class FileLinks {
   /// restored. This finds the deletions from before data format 15, which left no [VacatedLink].
   private boolean wasDeletedSince(KeyScope file, long sharedMillis) {
     List<Listed> sinceShared = new ArrayList<>();
-    Iterator<Listed> history =
-        versions.list(file, /* allVersions= */ true, Optional.empty()).iterator();
+    Iterator<Listed> history = versions.allVersions(file).iterator();
     while (history.hasNext()) {
       Listed entry = history.next();
       // A move puts its versions, with their earlier times, on top of the file that it replaces.
@@ -358,9 +354,7 @@ public final class FileLinks {
     return versions
         .currentVersions(scope)
         .map(file -> file.key() + "\0" + ContentTag.of(file))
-        .gather(
-            Gatherers.fold(
-                () -> "", (before, file) -> Sha256.of((before + file).getBytes(UTF_8)).toString()))
+        .gather(Gatherers.fold(() -> "", (before, file) -> Sha256.ofText(before + file).toString()))
         .findFirst()
         .orElseThrow();
   }

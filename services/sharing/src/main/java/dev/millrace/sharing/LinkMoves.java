@@ -86,7 +86,7 @@ public final class LinkMoves implements MoveParticipant {
   /// Whether a file and its link stay in place because the new name is taken, and the move is set
   /// to skip such files.
   private boolean staysWithSkippedFile(Move move, KeyScope to) {
-    return move.skips() && !to.folder() && versions.currentVersions(to).findAny().isPresent();
+    return move.skips() && !to.folder() && versions.hasFiles(to);
   }
 
   /// Returns a link's full record, unless the link is suspended, used up or expired, or its creator
@@ -186,11 +186,7 @@ public final class LinkMoves implements MoveParticipant {
   /// moves to its place: when `a/` moves to `b/`, a link to `b/x/` needs a file in `a/x/`.
   private boolean reaches(KeyScope link, Renamed rename) {
     return link.covers(rename.to())
-        || (rename.to().covers(link)
-            && versions
-                .currentVersions(link.moved(rename.to(), rename.from()))
-                .findAny()
-                .isPresent());
+        || (rename.to().covers(link) && versions.hasFiles(link.moved(rename.to(), rename.from())));
   }
 
   /// Moves or suspends the links to folders, before the first file moves. A link to a file that no

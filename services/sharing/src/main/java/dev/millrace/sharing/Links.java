@@ -216,9 +216,8 @@ public final class Links {
   }
 
   void requireRights(Caller caller, KeyScope scope, Set<Right> grantedRights) {
-    parts.rights().require(caller, Right.SHARE, scope.bucket(), scope.path());
-    grantedRights.forEach(
-        right -> parts.rights().require(caller, right, scope.bucket(), scope.path()));
+    parts.rights().require(caller, Right.SHARE, scope);
+    grantedRights.forEach(right -> parts.rights().require(caller, right, scope));
   }
 
   /// Returns whether a link's file or folder was deleted. For a bundle, all members must be.
@@ -299,10 +298,7 @@ public final class Links {
 
   /// Returns the caller's recent upload links that are still permitted and whose folder exists.
   private Stream<Row<StoredLink>> uploadLinks(Caller caller) {
-    return records
-        .list(BY_USER, caller.id() + "/", Optional.empty(), SEARCHED_LINKS)
-        .entries()
-        .stream()
+    return records.first(BY_USER, caller.id() + "/", SEARCHED_LINKS).stream()
         .flatMap(row -> find(row.value().id()).stream())
         .filter(row ->
             row.value().uploads().isPresent() && isStillPermitted(row.value()) && !isDeleted(row));
@@ -369,14 +365,13 @@ public final class Links {
     }
     String id = link.secret().id();
     List<RecordChange> changes = new ArrayList<>(fileLinks.changesToCreate(id, link));
-    changes.add(
-        parts
-            .audit()
-            .entryAsChange(
-                caller,
-                uploads.isPresent() ? "create-upload-link" : "create-link",
-                link.auditSubject(id, "")));
-    records.change(changes);
+    parts
+        .audit()
+        .commit(
+            caller,
+            uploads.isPresent() ? "create-upload-link" : "create-link",
+            link.auditSubject(id, ""),
+            changes);
     return view(caller, new Row<>(id, /* revision= */ 0, link));
   }
 
@@ -451,7 +446,7 @@ public final class Links {
             .flatMap(row -> find(row.value().id()).stream())
             .map(row -> view(caller, row))
             .toList(),
-        page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key()));
+        page.next().map(Row::key));
   }
 
   private Link change(Caller caller, ChangeLink request) {
@@ -485,9 +480,10 @@ public final class Links {
                               .orElse(old.expiresMillis()),
                           request.limit().or(old::limit).flatMap(Links::limit),
                           request.password().isPresent() ? passwordHash : old.passwordHash()));
-          records.change(
-              KIND.replace(row, link),
-              parts.audit().entryAsChange(caller, "change-link", link.auditSubject(row.key(), "")));
+          parts
+              .audit()
+              .commit(
+                  caller, "change-link", link.auditSubject(row.key(), ""), KIND.replace(row, link));
           return view(caller, new Row<>(row.key(), row.revision(), link));
         });
   }

@@ -280,8 +280,7 @@ record UploadLink(
     var versions = new UncheckedVersionLookup(links.parts().catalog());
     return Stream.of(path, path + "/")
         .map(it -> new KeyScope(target.bucket(), it))
-        .allMatch(
-            it -> versions.list(it, /* allVersions= */ true, Optional.empty()).findAny().isEmpty());
+        .allMatch(it -> versions.allVersions(it).findAny().isEmpty());
   }
 
   /// Changes the link's record of its recent visitors and their folders, which `StoredLink` calls

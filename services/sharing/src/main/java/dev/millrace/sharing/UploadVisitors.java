@@ -49,7 +49,7 @@ record UploadVisitors(List<String> senders, List<String> folders) {
   }
 
   private static String digest(String text) {
-    return Sha256.of(text.getBytes(UTF_8)).toString().substring(0, DIGEST_CHARS);
+    return Sha256.ofText(text).toString().substring(0, DIGEST_CHARS);
   }
 
   private static List<String> prepend(String value, List<String> earlier, int maxSize) {

@@ -455,6 +455,6 @@ public final class OpenIdProvider {
   private static String digest(String text) {
     return Base64.getUrlEncoder()
         .withoutPadding()
-        .encodeToString(Sha256.of(text.getBytes(UTF_8)).value().toArray());
+        .encodeToString(Sha256.ofText(text).value().toArray());
   }
 }

@@ -47,6 +47,11 @@ public record Page<E>(List<E> entries, boolean last) {
     return new Page<>(entries.subList(0, Math.min(limit, entries.size())), entries.size() <= limit);
   }
 
+  /// The entry after which the next page begins; absent on the last page.
+  public Optional<E> next() {
+    return last ? Optional.empty() : Optional.of(entries.getLast());
+  }
+
   /// Returns a page with the mapped entries.
   public <T> Page<T> map(Function<E, T> mapping) {
     return new Page<>(entries.stream().map(mapping).toList(), last);

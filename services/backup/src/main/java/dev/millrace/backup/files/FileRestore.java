@@ -32,7 +32,6 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.records.UncheckedVersionLookup;
@@ -130,8 +129,7 @@ public final class FileRestore {
     this.erasuresReadNanos = store.clock().nanoTime();
     this.erasedAtStart = ErasedList.read(store.catalog());
     this.bucket =
-        UncheckedVersionLookup.unlessMissing(
-            () -> store.catalog().query(new CatalogQuery.GetBucket(selection.to().bucket())));
+        UncheckedVersionLookup.unlessMissing(() -> store.catalog().bucket(selection.to().bucket()));
     this.choices =
         request.choices().orElse(new Choices(OnDifference.REPLACE, /* skipMoved= */ false));
     this.forecast =
@@ -292,8 +290,7 @@ public final class FileRestore {
   }
 
   private Optional<StoredVersion> current(KeyScope destination) {
-    return liveVersions.find(
-        ObjectRef.current(destination.bucket(), new ObjectKey(destination.path())));
+    return liveVersions.find(destination.current());
   }
 
   /// Returns a name next to `destination`, such as `a (from backup).txt`, that no other file has or

@@ -44,10 +44,7 @@ public record FileSelection(KeyScope from, List<KeyScope> scopes, KeyScope to) {
       throw invalid(request.from(), "only a folder has names in it: end its name with /");
     }
     List<KeyScope> requested =
-        request.names().stream()
-            .distinct()
-            .map(name -> new KeyScope(from.bucket(), from.path() + name))
-            .toList();
+        request.names().stream().distinct().map(name -> from.resolve(name)).toList();
     // Without names, all of `from` is selected. Otherwise, drop each name that another one covers:
     // if both `a/` and `a/b` are requested, only `a/` is kept. Every name covers itself, hence 1.
     return new FileSelection(

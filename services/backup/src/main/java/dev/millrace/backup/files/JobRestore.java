@@ -7,7 +7,6 @@ import dev.millrace.model.JobNotes;
 import dev.millrace.model.JobState;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogCommand;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.catalog.StoredRecord;
@@ -81,8 +80,7 @@ final class JobRestore {
   private boolean existsAndQueueDependencies(JobId id) {
     Optional<Job> job = new UncheckedVersionLookup(catalog).job(id);
     job.flatMap(Job::reusedFrom).ifPresent(pendingJobs::add);
-    CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_JOB, id + "/")
-        .forEach(this::addProducers);
+    catalog.records(SourceRecords.OF_JOB, id + "/").forEach(this::addProducers);
     return job.isPresent();
   }
 

@@ -74,11 +74,8 @@ final class RestoredState {
     }
     new RestoredAccess(catalog, StoredKinds.all()).suspend().ifPresent(notes::add);
     try (var audit = Audit.shortLived(records, clock, ids)) {
-      records.change(
-          audit.entryAsChange(
-              Caller.HOME,
-              "restore-backup",
-              restored.source().target() + " " + restored.snapshot()));
+      audit.commit(
+          Caller.HOME, "restore-backup", restored.source().target() + " " + restored.snapshot());
     }
     return notes;
   }

@@ -14,7 +14,6 @@ import dev.millrace.model.JobInfo;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoredVersion;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
@@ -48,7 +47,8 @@ public record CopyOriginRecorder(Catalog catalog, ContentStore content, Guard ri
     }
     Optional<StoredVersion> stored = table.stored().flatMap(ref -> read(caller, ref));
     var records = new Records(catalog);
-    if (CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_JOB, job.id() + "/")
+    if (catalog
+        .records(SourceRecords.OF_JOB, job.id() + "/")
         .allMatch(it -> SourceRecords.table(it).isEmpty())) {
       records.change(
           SourceRecords.ofTable(
@@ -68,7 +68,7 @@ public record CopyOriginRecorder(Catalog catalog, ContentStore content, Guard ri
       throw new MillraceException(
           ErrorCode.TOO_LARGE, "candidates: more than " + MAX_CANDIDATES + ": send fewer");
     }
-    rights.require(caller, Right.WRITE, request.copy().bucket(), request.copy().key().value());
+    rights.require(caller, Right.WRITE, request.copy());
     read(caller, request.copy())
         .ifPresent(copy ->
             request.candidates().stream()
@@ -84,7 +84,7 @@ public record CopyOriginRecorder(Catalog catalog, ContentStore content, Guard ri
   }
 
   private Optional<StoredVersion> read(Caller caller, ObjectRef ref) {
-    rights.require(caller, Right.READ, ref.bucket(), ref.key().value());
+    rights.require(caller, Right.READ, ref);
     return new UncheckedVersionLookup(catalog).find(ref);
   }
 

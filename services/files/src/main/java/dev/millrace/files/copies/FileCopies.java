@@ -61,7 +61,7 @@ public final class FileCopies {
           }
           return count(
                   catalog.query(new CatalogQuery.LocateVersion(version)).volumes(),
-                  catalog.query(new CatalogQuery.GetBucket(request.bucket())).policy(),
+                  catalog.bucket(request.bucket()).policy(),
                   status.get())
               .with(popularity(shared.spread(version), status.get()));
         });

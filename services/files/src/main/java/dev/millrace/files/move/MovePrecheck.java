@@ -12,7 +12,6 @@ import dev.millrace.model.BucketSettings;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.NotFoundErrors;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.ObjectChecks;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.quota.QuotaScope;
@@ -122,8 +121,7 @@ final class MovePrecheck {
   /// the other.
   static boolean overlap(Renamed one, Renamed other) {
     return Stream.of(one.from(), one.to())
-        .anyMatch(name ->
-            Stream.of(other.from(), other.to()).anyMatch(it -> it.covers(name) || name.covers(it)));
+        .anyMatch(name -> Stream.of(other.from(), other.to()).anyMatch(it -> it.overlaps(name)));
   }
 
   static MillraceException invalid(KeyScope what, String why) {
@@ -136,9 +134,9 @@ final class MovePrecheck {
   /// @param requestedByUser false for a rename that was added automatically, to take a file's
   ///   derived results along. Its files aren't counted in the totals that the user sees
   void add(Renamed rename, boolean requestedByUser) {
-    Bucket source = catalog.query(new CatalogQuery.GetBucket(rename.from().bucket()));
-    Bucket target = catalog.query(new CatalogQuery.GetBucket(rename.to().bucket()));
-    boolean destinationHasFiles = versions.currentVersions(rename.to()).findAny().isPresent();
+    Bucket source = catalog.bucket(rename.from().bucket());
+    Bucket target = catalog.bucket(rename.to().bucket());
+    boolean destinationHasFiles = versions.hasFiles(rename.to());
     anyDestinationHasFiles |= destinationHasFiles;
     // A vacant destination has no files at all, not even deleted ones.
     boolean vacant = versions.isVacant(rename.to());

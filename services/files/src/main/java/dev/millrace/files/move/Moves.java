@@ -154,7 +154,7 @@ public final class Moves {
     return (denials.mayDeny(caller, GET_OBJECT_TAGGING, rename.from())
             || denials.mayDeny(caller, TAG_NEW_OBJECT, rename.to()))
         && versions
-            .list(rename.from(), /* allVersions= */ true, Optional.empty())
+            .allVersions(rename.from())
             .map(it -> new ObjectRef(rename.from().bucket(), it.key(), Optional.of(it.version())))
             .map(ref -> parts.catalog().query(new CatalogQuery.GetVersion(ref)))
             .anyMatch(it ->
@@ -166,13 +166,13 @@ public final class Moves {
   /// destination. Permission to destroy is required because a retention rule at the destination
   /// could expire the moved versions.
   private static void requireRights(PermissionCheck rights, Caller caller, Renamed rename) {
-    rights.require(caller, Right.READ, rename.from().bucket(), rename.from().path());
+    rights.require(caller, Right.READ, rename.from());
     if (rename.from().bucket().equals(rename.to().bucket())) {
       rights.requireDestroyNotWithheld(caller, rename.from().bucket(), rename.from().path());
     } else {
       rights.requireDestroy(caller, rename.from().bucket(), rename.from().path());
     }
-    rights.require(caller, Right.WRITE, rename.to().bucket(), rename.to().path());
+    rights.require(caller, Right.WRITE, rename.to());
   }
 
   /// Extends the requested renames with their companions, and then with the results that rules have
@@ -201,7 +201,7 @@ public final class Moves {
   }
 
   private boolean may(Caller caller, Right right, KeyScope scope) {
-    return parts.guard().may(caller, right, scope.bucket(), scope.path());
+    return parts.guard().may(caller, right, scope);
   }
 
   /// Checks each of the move's renames, and the quota. The requested renames come first, and only

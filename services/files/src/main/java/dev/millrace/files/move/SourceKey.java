@@ -5,8 +5,6 @@ import dev.millrace.client.operation.MoveOperations.Renamed;
 import dev.millrace.model.AnalysisResults;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
-import dev.millrace.model.ObjectKey;
-import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.move.Move;
@@ -98,10 +96,7 @@ record SourceKey(Renamed rename, List<Listed> history) {
   private Optional<KeyScope> mergedHistoryName(UncheckedVersionLookup versions) {
     return Optional.of(to())
         .filter(to -> !to.folder() && occupant(versions).isEmpty())
-        .filter(to ->
-            versions
-                .list(to, /* allVersions= */ true, Optional.empty())
-                .anyMatch(it -> !it.deleteMarker()));
+        .filter(to -> versions.allVersions(to).anyMatch(it -> !it.deleteMarker()));
   }
 
   private Optional<Listed> occupant(UncheckedVersionLookup versions) {
@@ -150,7 +145,7 @@ record SourceKey(Renamed rename, List<Listed> history) {
     var report = new KeyScope(from().bucket(), folder + Report.FILE);
     return rename.from().covers(report)
         && Stream.of(report, report.moved(rename.from(), rename.to()))
-            .map(it -> versions.find(ObjectRef.current(it.bucket(), new ObjectKey(it.path()))))
+            .map(it -> versions.find(it.current()))
             .allMatch(it -> it.flatMap(found -> found.stored().producer()).isPresent());
   }
 

@@ -109,7 +109,7 @@ public final class Expiry {
     if (records.get(PERIOD, "").filter(row -> row.value().equals(period)).isPresent()) {
       return;
     }
-    long resultsBucketId = catalog.query(new CatalogQuery.GetBucket(BucketName.RESULTS)).id();
+    long resultsBucketId = catalog.bucket(BucketName.RESULTS).id();
     records.change(
         RULES.put(BucketName.RESULTS.value(), RetentionRecords.jobResultsRule(resultsBucketId)));
     for (Row<StoredKeepRule> rule : records.all(RULES, "")) {

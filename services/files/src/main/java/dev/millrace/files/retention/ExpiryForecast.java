@@ -7,7 +7,6 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,8 +40,7 @@ public final class ExpiryForecast {
           isJobBucket
               ? Optional.of(RetentionRecords.jobResultsRule(bucket.id()))
               : records
-                  .get(RetentionRecords.RULES, bucket.name().value())
-                  .map(Row::value)
+                  .value(RetentionRecords.RULES, bucket.name().value())
                   .filter(it -> it.bucketId() == bucket.id());
       rule.map(it -> RuleCount.of(catalog, bucket.name(), it, period.toMillis(), now))
           .filter(count -> count.dueCount() > 0)

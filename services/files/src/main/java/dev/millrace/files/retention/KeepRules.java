@@ -163,7 +163,7 @@ public final class KeepRules {
     var forecast =
         new RetentionForecast(
             catalog,
-            catalog.query(new CatalogQuery.GetBucket(bucket)),
+            catalog.bucket(bucket),
             clock.currentMillis(),
             downloadCounter.retentionPerDownload());
     VersionHistoryReader.Position position = VersionHistoryReader.positionOf(catalog, version);
@@ -229,7 +229,7 @@ public final class KeepRules {
   private boolean isDestroyedOnOverwrite(ObjectVersion version) {
     return version instanceof StoredVersion stored
         && stored.nullVersion()
-        && catalog.query(new CatalogQuery.GetBucket(stored.bucket())).settings().replaces();
+        && catalog.bucket(stored.bucket()).settings().replaces();
   }
 
   /// Keeps a version until a given time, which is stored in the version's download count record.
@@ -262,23 +262,18 @@ public final class KeepRules {
       var after =
           new Count(before.requests(), Optional.of(before.effectiveExpiry(request.untilMillis())));
       // Expecting revision 0 means that the record must not exist yet.
-      records.change(
-          List.of(
-              COUNTS.put(name, after).expecting(row.map(Row::revision).orElse(0L)),
-              audit.entryAsChange(
-                  caller,
-                  "keep-version",
-                  ObjectRef.of(version)
-                      + " until "
-                      + Instant.ofEpochMilli(request.untilMillis()))));
+      audit.commit(
+          caller,
+          "keep-version",
+          ObjectRef.of(version) + " until " + Instant.ofEpochMilli(request.untilMillis()),
+          COUNTS.createOrReplace(name, row, after));
       return explainRetention(caller, new OfVersion(bucket, key, Optional.of(version.id())));
     });
   }
 
   private Count count(BucketName bucket, ObjectKey key, VersionId version) {
     return records
-        .get(COUNTS, RetentionRecords.countKey(bucket, key, version))
-        .map(Row::value)
+        .value(COUNTS, RetentionRecords.countKey(bucket, key, version))
         .orElse(Count.NONE);
   }
 
@@ -289,7 +284,7 @@ public final class KeepRules {
   /// Returns the bucket's keep rule, or one that expires nothing if none is stored for it. Fails
   /// with NO_SUCH_BUCKET if the bucket does not exist.
   private StoredKeepRule ruleOf(BucketName bucket, Optional<Row<StoredKeepRule>> stored) {
-    long id = catalog.query(new CatalogQuery.GetBucket(bucket)).id();
+    long id = catalog.bucket(bucket).id();
     return bucket.system()
         ? RetentionRecords.jobResultsRule(id)
         : stored
@@ -397,8 +392,7 @@ public final class KeepRules {
                 bucket,
                 rule.byRequests() ? "by-requests" : "always",
                 rule.oldVersionsMillis().map(ExpiryExplanations::formatDuration).orElse("always"));
-    changes.add(audit.entryAsChange(caller, "set-keep-rule", subject));
-    records.change(changes);
+    audit.commit(caller, "set-keep-rule", subject, changes);
     downloadCounter.ruleChanged();
   }
 

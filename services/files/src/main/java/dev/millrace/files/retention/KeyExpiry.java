@@ -194,7 +194,7 @@ final class KeyExpiry {
 
     /// Destroys the key's expired versions, and returns when to examine the key again.
     private Optional<Long> expire(Row<StoredKeepRule> rule) {
-      BucketSettings settings = catalog.query(new CatalogQuery.GetBucket(bucket)).settings();
+      BucketSettings settings = catalog.bucket(bucket).settings();
       lockable = settings.objectLock();
       ExpiryPlan plan =
           ExpiryPlan.of(

@@ -120,8 +120,7 @@ public final class RetentionForecast {
         KeepRules.JOB_BUCKETS.contains(bucket.name())
             ? Optional.of(RetentionRecords.jobResultsRule(bucket.id()))
             : records
-                .get(RetentionRecords.RULES, bucket.name().value())
-                .map(Row::value)
+                .value(RetentionRecords.RULES, bucket.name().value())
                 .filter(it -> it.bucketId() == bucket.id() && it.expiresAnything());
     this.lifecycle = StoredBucketRules.lifecycle(records, bucket.name(), bucket.id());
     this.periodMillis = period.toMillis();

@@ -12,7 +12,6 @@ import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
@@ -76,8 +75,7 @@ public final class RetentionMoves implements MoveParticipant {
   }
 
   private RetentionForecast forecast(BucketName bucket) {
-    return new RetentionForecast(
-        catalog, catalog.query(new CatalogQuery.GetBucket(bucket)), clock.currentMillis());
+    return new RetentionForecast(catalog, catalog.bucket(bucket), clock.currentMillis());
   }
 
   /// Adds to `plan` what the destination's rules would do to each file that `rename` moves. It
@@ -136,8 +134,7 @@ public final class RetentionMoves implements MoveParticipant {
     BucketName target = rename.to().bucket();
     // Compare the bucket ids to ignore rules left by an earlier bucket with the same name.
     return records.get(StoredBucketRules.LIFECYCLES, target.value()).stream()
-        .filter(
-            row -> row.value().bucketId() == catalog.query(new CatalogQuery.GetBucket(target)).id())
+        .filter(row -> row.value().bucketId() == catalog.bucket(target).id())
         .flatMap(row -> row.value().rules().stream())
         .filter(rule ->
             rule.enabled() && (rule.expiration().isPresent() || rule.noncurrent().isPresent()))

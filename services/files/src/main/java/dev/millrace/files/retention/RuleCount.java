@@ -8,7 +8,6 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.Listed;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -41,11 +40,7 @@ final class RuleCount implements Predicate<Entry> {
     this.rule = rule;
     this.periodMillis = periodMillis;
     this.takesEffectMillis = Math.max(rule.notBeforeMillis(), nowMillis);
-    this.hasRequestCounts =
-        !records
-            .list(RetentionRecords.COUNTS, bucket + "/", Optional.empty(), 1)
-            .entries()
-            .isEmpty();
+    this.hasRequestCounts = !records.first(RetentionRecords.COUNTS, bucket + "/", 1).isEmpty();
   }
 
   static RuleCount of(
@@ -83,9 +78,7 @@ final class RuleCount implements Predicate<Entry> {
     Optional<Long> expiry = listed.deleteMarker() ? Optional.empty() : expiry(entry, Count.NONE);
     if (hasRequestCounts && expiry.filter(at -> at <= takesEffectMillis).isPresent()) {
       String key = RetentionRecords.countKey(bucket, listed.key(), listed.version());
-      expiry =
-          expiry(
-              entry, records.get(RetentionRecords.COUNTS, key).map(Row::value).orElse(Count.NONE));
+      expiry = expiry(entry, records.value(RetentionRecords.COUNTS, key).orElse(Count.NONE));
     }
     if (expiry.filter(at -> at <= takesEffectMillis).isPresent()) {
       due++;

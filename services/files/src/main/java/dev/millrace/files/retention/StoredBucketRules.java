@@ -6,12 +6,10 @@ import dev.millrace.client.LifecycleRule;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Permission;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.ExpiringCache;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
 import java.util.List;
 
@@ -54,15 +52,14 @@ public final class StoredBucketRules {
 
   static List<LifecycleRule> lifecycle(Records records, BucketName bucket, long bucketId) {
     return records
-        .get(LIFECYCLES, bucket.value())
-        .map(Row::value)
+        .value(LIFECYCLES, bucket.value())
         .filter(it -> it.bucketId() == bucketId)
         .map(Lifecycle::rules)
         .orElse(List.of());
   }
 
   private long bucketId(BucketName bucket) {
-    return catalog.query(new CatalogQuery.GetBucket(bucket)).id();
+    return catalog.bucket(bucket).id();
   }
 
   private final class OfCaller implements BucketRules {
@@ -85,11 +82,13 @@ public final class StoredBucketRules {
     @Override
     public void setLifecycle(BucketName bucket, List<LifecycleRule> rules) {
       var value = new Lifecycle(bucketId(bucket), rules);
-      records.change(
+      audit.commit(
+          caller,
+          "set-lifecycle",
+          bucket + " rules=" + rules.size(),
           rules.isEmpty()
               ? LIFECYCLES.delete(bucket.value())
-              : LIFECYCLES.put(bucket.value(), value),
-          audit.entryAsChange(caller, "set-lifecycle", bucket + " rules=" + rules.size()));
+              : LIFECYCLES.put(bucket.value(), value));
       lifecycleCache.clear();
     }
 
@@ -97,8 +96,7 @@ public final class StoredBucketRules {
     public List<Tag> tags(BucketName bucket) {
       long id = bucketId(bucket);
       return records
-          .get(TAGS, bucket.value())
-          .map(Row::value)
+          .value(TAGS, bucket.value())
           .filter(it -> it.bucketId() == id)
           .map(Tags::tags)
           .orElse(List.of());
@@ -107,9 +105,11 @@ public final class StoredBucketRules {
     @Override
     public void setTags(BucketName bucket, List<Tag> tags) {
       var value = new Tags(bucketId(bucket), tags);
-      records.change(
-          tags.isEmpty() ? TAGS.delete(bucket.value()) : TAGS.put(bucket.value(), value),
-          audit.entryAsChange(caller, "tag-bucket", bucket.value()));
+      audit.commit(
+          caller,
+          "tag-bucket",
+          bucket.value(),
+          tags.isEmpty() ? TAGS.delete(bucket.value()) : TAGS.put(bucket.value(), value));
     }
   }
 }

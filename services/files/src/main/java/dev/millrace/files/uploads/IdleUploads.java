@@ -8,7 +8,6 @@ import dev.millrace.client.operation.QuotaOperations.AbortUploads;
 import dev.millrace.client.operation.QuotaOperations.AbortedUploads;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.UncheckedVersionLookup;
@@ -26,8 +25,7 @@ record IdleUploads(Catalog catalog, Audit audit, Clock clock) {
     if (request.idleMillis() < 0) {
       throw MillraceException.invalid("idleMillis: it is negative: use 0 to abort all uploads");
     }
-    var bucket =
-        new KeyScope(catalog.query(new CatalogQuery.GetBucket(request.bucket())).name(), "");
+    var bucket = new KeyScope(catalog.bucket(request.bucket()).name(), "");
     long latestMillis = clock.currentMillis() - request.idleMillis();
     long count = 0;
     long sizeBytes = 0;

@@ -24,7 +24,6 @@ import dev.millrace.content.ResumableMd5;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectKey;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
@@ -165,7 +164,7 @@ public final class ResumableUploads {
       requireRight(bucket, request.key());
       checkLimits(request);
       // Check that the bucket exists.
-      withoutSuggestion(bucket, () -> catalog.query(new CatalogQuery.GetBucket(bucket)));
+      withoutSuggestion(bucket, () -> catalog.bucket(bucket));
       QuotaCheck.requireWithinQuota(
           catalog, bucket, request.key(), Optional.of(request.lengthBytes()));
       var upload =
@@ -272,7 +271,7 @@ public final class ResumableUploads {
     private Upload state(String id, Optional<Row<OpenUpload>> open) {
       Upload upload =
           open.map(row -> row.value().upload())
-              .or(() -> records.get(FINISHED, key(id)).map(Row::value))
+              .or(() -> records.value(FINISHED, key(id)))
               .filter(ResumableUploads.this::isUnexpired)
               .orElseThrow(ResumableUploads::noSuchUpload);
       requireRight(upload.bucket(), upload.key());

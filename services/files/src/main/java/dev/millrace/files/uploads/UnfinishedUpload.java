@@ -9,7 +9,6 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
@@ -37,9 +36,7 @@ public record UnfinishedUpload(KeyScope file, KeyScope parts, Runnable abort) {
                       new StoredParts(catalog).destroy(row.key());
                     }));
     Stream<UnfinishedUpload> multipart =
-        UncheckedVersionLookup.unlessMissing(
-                () -> catalog.query(new CatalogQuery.GetBucket(scope.bucket())))
-            .stream()
+        UncheckedVersionLookup.unlessMissing(() -> catalog.bucket(scope.bucket())).stream()
             .flatMap(bucket -> multipart(new MultipartRows(catalog), bucket, scope.path()));
     return Stream.concat(resumable, multipart).filter(upload -> scope.covers(upload.file)).toList();
   }

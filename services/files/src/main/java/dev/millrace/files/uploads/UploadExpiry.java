@@ -77,7 +77,7 @@ public final class UploadExpiry {
               .filter(row -> upload.apply(row.value()).expiresMillis() < beforeMillis)
               .map(kind::delete)
               .toList());
-      after = page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key());
+      after = page.next().map(Row::key);
     } while (after.isPresent());
   }
 

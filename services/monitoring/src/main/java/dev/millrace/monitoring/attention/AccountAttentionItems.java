@@ -130,10 +130,7 @@ public record AccountAttentionItems(
     return Stream.concat(
             Stream.of(folder),
             caller.grants().stream().map(grant -> new KeyScope(folder.bucket(), grant.prefix())))
-        .filter(it ->
-            it.folder()
-                && folder.covers(it)
-                && guard.may(caller, Right.READ, it.bucket(), it.path()));
+        .filter(it -> it.folder() && folder.covers(it) && guard.may(caller, Right.READ, it));
   }
 
   private Stream<Item> managedRules(Caller caller) {

@@ -145,8 +145,7 @@ public record AttentionList(
       }
     });
     var after = new SeenItems(ids.subList(Math.max(0, ids.size() - MAX_MARKS), ids.size()));
-    changes.add(
-        row.map(it -> KIND.replace(it, after)).orElseGet(() -> KIND.create(caller.id(), after)));
+    changes.add(KIND.createOrReplace(caller.id(), row, after));
     records.change(changes);
     return after;
   }

@@ -15,7 +15,6 @@ import dev.millrace.net.GarbageHold;
 import dev.millrace.net.StorePause;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import dev.millrace.records.Suspensions;
 import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
@@ -240,7 +239,7 @@ public final class BackupRecords {
   }
 
   public List<StoredTarget> targets() {
-    return records.all(TARGETS, "").stream().map(Row::value).toList();
+    return records.values(TARGETS, "").toList();
   }
 
   /// Returns the target with this address, or fails with `NO_SUCH_RECORD`.
@@ -265,8 +264,7 @@ public final class BackupRecords {
 
   public BackupSchedule schedule() {
     return records
-        .get(SCHEDULE, SINGLETON_KEY)
-        .map(Row::value)
+        .value(SCHEDULE, SINGLETON_KEY)
         .orElse(new BackupSchedule(BackupInterval.OFF, Optional.of(SnapshotRetention.DEFAULT)));
   }
 
@@ -289,6 +287,6 @@ public final class BackupRecords {
   }
 
   public Optional<Restored> restored() {
-    return records.get(RESTORED, StorePause.KEY).map(Row::value);
+    return records.value(RESTORED, StorePause.KEY);
   }
 }

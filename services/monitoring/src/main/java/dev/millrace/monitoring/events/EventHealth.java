@@ -5,7 +5,6 @@ import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import dev.millrace.records.feed.Feed;
 import java.util.List;
 import java.util.Map;
@@ -43,9 +42,7 @@ public record EventHealth(Catalog catalog) {
   List<EventTarget> targets() {
     var records = new Records(catalog);
     Map<String, List<Subscription>> subscriptionsByTarget =
-        records.stream(Subscription.KIND, "")
-            .map(Row::value)
-            .collect(Collectors.groupingBy(Subscription::target));
+        records.values(Subscription.KIND, "").collect(Collectors.groupingBy(Subscription::target));
     Map<String, String> servers = new TreeMap<>();
     subscriptionsByTarget.keySet().forEach(name -> servers.put(name, ""));
     records.stream(StoredTarget.KIND, "")

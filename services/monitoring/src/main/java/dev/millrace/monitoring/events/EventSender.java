@@ -166,8 +166,7 @@ public final class EventSender {
       Subscription subscription, FeedEntry entry, BucketEvents.Notification notification) {
     BucketName bucket = subscription.bucket();
     return records
-        .get(StoredTarget.KIND, subscription.target())
-        .map(Row::value)
+        .value(StoredTarget.KIND, subscription.target())
         .map(target ->
             target.post(
                 target.usesMinioFormat(notification.arn())

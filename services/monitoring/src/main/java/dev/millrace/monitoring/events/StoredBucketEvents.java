@@ -11,7 +11,6 @@ import dev.millrace.client.s3.BucketEvents;
 import dev.millrace.client.s3.EventFilter;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.ContendedUpdates;
@@ -108,10 +107,8 @@ public final class StoredBucketEvents implements BucketEvents {
                 changes.add(store(next));
                 changes.addAll(feed.changesToSubscribe(next.feedSubscriberName()));
               });
-              changes.add(
-                  audit.entryAsChange(
-                      caller, "set-bucket-notifications", name + " " + byTarget.keySet()));
-              records.change(changes);
+              audit.commit(
+                  caller, "set-bucket-notifications", name + " " + byTarget.keySet(), changes);
               return changes;
             });
     // If no subscriber is left, stop recording the bucket's changes.
@@ -173,6 +170,6 @@ public final class StoredBucketEvents implements BucketEvents {
   }
 
   private Bucket find(BucketName name) {
-    return catalog.query(new CatalogQuery.GetBucket(name));
+    return catalog.bucket(name);
   }
 }

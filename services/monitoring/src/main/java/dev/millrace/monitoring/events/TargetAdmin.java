@@ -100,9 +100,11 @@ public final class TargetAdmin {
                 .get(StoredTarget.KIND, name)
                 .map(row -> row.value().formByArn())
                 .orElse(Optional.of(true)));
-    records.change(
-        StoredTarget.KIND.put(name, target),
-        audit.entryAsChange(caller, "set-event-target", name + " " + target.server()));
+    audit.commit(
+        caller,
+        "set-event-target",
+        name + " " + target.server(),
+        StoredTarget.KIND.put(name, target));
     return find(name);
   }
 
@@ -154,9 +156,8 @@ public final class TargetAdmin {
           "bucket %s uses it: add --force to remove its notifications and its backlog of %s"
               .formatted(target.buckets().getFirst(), target.waiting()));
     }
-    records.change(
-        StoredTarget.KIND.delete(target.name()),
-        audit.entryAsChange(caller, "remove-event-target", target.name()));
+    audit.commit(
+        caller, "remove-event-target", target.name(), StoredTarget.KIND.delete(target.name()));
     subscriptions(target).forEach(row -> row.value().remove(catalog));
   }
 

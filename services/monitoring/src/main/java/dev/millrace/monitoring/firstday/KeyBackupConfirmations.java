@@ -7,7 +7,6 @@ import dev.millrace.client.operation.FirstDayOperations;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.util.List;
@@ -39,8 +38,7 @@ public record KeyBackupConfirmations(
 
   private FirstDayOperations.FirstDay state() {
     int number = keys.current();
-    Optional<Confirmed> confirmed =
-        records.get(KIND, KEY).map(Row::value).filter(it -> it.keyNumber() == number);
+    Optional<Confirmed> confirmed = records.value(KIND, KEY).filter(it -> it.keyNumber() == number);
     return new FirstDayOperations.FirstDay(
         keys.file().map(file -> file.toAbsolutePath().toString()),
         number,
@@ -55,8 +53,10 @@ public record KeyBackupConfirmations(
           ErrorCode.PRECONDITION_FAILED,
           "master key: it was rotated in the meantime: load the page again, and make a new copy");
     }
-    records.change(
-        KIND.put(KEY, new Confirmed(request.keyNumber(), request.hideList())),
-        audit.entryAsChange(caller, "confirm-key-copy", "master key " + request.keyNumber()));
+    audit.commit(
+        caller,
+        "confirm-key-copy",
+        "master key " + request.keyNumber(),
+        KIND.put(KEY, new Confirmed(request.keyNumber(), request.hideList())));
   }
 }

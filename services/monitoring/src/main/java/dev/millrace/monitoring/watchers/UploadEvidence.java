@@ -1,7 +1,5 @@
 package dev.millrace.monitoring.watchers;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
@@ -70,7 +68,7 @@ public final class UploadEvidence {
     rights.require(caller, Right.WRITE, request.bucket(), request.prefix());
     String identity =
         String.join("\0", request.bucket().value(), request.prefix(), request.history());
-    String key = Sha256.of(identity.getBytes(UTF_8)).toString();
+    String key = Sha256.ofText(identity).toString();
     Optional<Row<StoredCheckpoint>> row = records.get(CHECKPOINTS, key);
     long current = row.map(it -> it.value().number()).orElse(0L);
     if (request.next().isEmpty() || request.expected() != current) {

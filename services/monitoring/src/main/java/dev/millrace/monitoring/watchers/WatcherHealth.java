@@ -8,7 +8,6 @@ import dev.millrace.model.cluster.Problem;
 import dev.millrace.monitoring.watchers.StoredWatcher.Source;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import dev.millrace.rights.accounts.CredentialStatus;
 import dev.millrace.rights.accounts.CredentialStatus.Lifetime;
 import java.time.Duration;
@@ -146,7 +145,7 @@ public record WatcherHealth(Records records, Clock clock) {
   private List<Assessment> assess(String keyPrefix, Predicate<StoredWatcher> wanted) {
     Map<String, Set<String>> validByAccount = new HashMap<>();
     List<StoredWatcher> watchers =
-        records.stream(StoredWatcher.KIND, keyPrefix).map(Row::value).filter(wanted).toList();
+        records.values(StoredWatcher.KIND, keyPrefix).filter(wanted).toList();
     long now = clock.currentMillis();
     List<Assessment> assessments = new ArrayList<>();
     for (StoredWatcher watcher : watchers) {

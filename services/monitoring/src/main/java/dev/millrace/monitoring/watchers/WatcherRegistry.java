@@ -1,7 +1,5 @@
 package dev.millrace.monitoring.watchers;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -78,7 +76,7 @@ public record WatcherRegistry(
     Optional<Pipeline> known = row.flatMap(it -> it.value().pipeline());
     if (report.pipeline().isPresent() && !report.pipeline().equals(known)) {
       KeyScope inbox = report.pipeline().get().inbox();
-      rights.require(caller, Right.READ, inbox.bucket(), inbox.path());
+      rights.require(caller, Right.READ, inbox);
       records.requireFormat(FeatureFormat.RELEASE_09);
     }
     StoredWatcher next = updated(caller, source, report, row.map(Row::value));
@@ -88,9 +86,11 @@ public record WatcherRegistry(
     } else if (!report.exiting()) {
       checkCount(caller.id() + "/", MAX_ACCOUNT_WATCHERS, "your account");
       checkCount("", MAX_WATCHERS, "the server");
-      records.change(
-          StoredWatcher.KIND.create(key, next),
-          audit.entryAsChange(caller, "add-watcher", source.id() + " " + source.host()));
+      audit.commit(
+          caller,
+          "add-watcher",
+          source.id() + " " + source.host(),
+          StoredWatcher.KIND.create(key, next));
     }
   }
 
@@ -123,7 +123,7 @@ public record WatcherRegistry(
             report.bucket().value(),
             report.prefix());
     return new Source(
-        Sha256.of(identity.getBytes(UTF_8)).toString().substring(0, ID_CHARACTERS),
+        Sha256.ofText(identity).toString().substring(0, ID_CHARACTERS),
         Text.printable(report.host(), MAX_HOST_CHARACTERS),
         shortened(report.folder()),
         report.bucket(),
@@ -207,10 +207,11 @@ public record WatcherRegistry(
                     ErrorCode.NO_SUCH_RECORD,
                     "watcher '%s': no such watcher: run 'millrace watchers' to list them"
                         .formatted(Text.printable(request.id()))));
-    records.change(
-        StoredWatcher.KIND.delete(row.key()),
-        audit.entryAsChange(
-            caller, "remove-watcher", request.id() + " " + row.value().source().host()));
+    audit.commit(
+        caller,
+        "remove-watcher",
+        request.id() + " " + row.value().source().host(),
+        StoredWatcher.KIND.delete(row.key()));
   }
 
   /// Returns the key prefix of the records that a caller may see.

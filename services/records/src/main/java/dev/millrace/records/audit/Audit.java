@@ -21,6 +21,7 @@ import dev.millrace.records.Records;
 import dev.millrace.wire.catalog.AuditBatch;
 import dev.millrace.wire.catalog.AuditBatch.Entry;
 import dev.millrace.wire.catalog.AuditEvent;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,9 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes the audit log, as records in the catalog (the metadata database). Thread-safe.
 ///
-/// There are two ways to write an entry. [#entryAsChange] lets the caller commit it together with
-/// the change that it reports. [#record] buffers it, and a background task writes it within a
-/// second, so a killed process loses its last second of buffered entries.
+/// There are two ways to write an entry. [#commit] and [#entryAsChange] write it together with the
+/// change that it reports. [#record] buffers it, and a background task writes it within a second,
+/// so a killed process loses its last second of buffered entries.
 ///
 /// [AuditChain] later moves the entries into a hash chain, which makes tampering detectable.
 public final class Audit implements AutoCloseable {
@@ -153,6 +154,18 @@ public final class Audit implements AutoCloseable {
       // Leave out the address and the path, so that these denials merge in the buffer.
       record(caller.from(""), "refused-more", "more than " + MAX_HOURLY_REFUSALS + " in this hour");
     }
+  }
+
+  /// Applies changes to records and writes the entry that reports them, atomically. Fails like
+  /// [Records#change].
+  public void commit(Caller caller, String action, String subject, List<RecordChange> changes) {
+    List<RecordChange> all = new ArrayList<>(changes);
+    all.add(entryAsChange(caller, action, subject));
+    records.change(all);
+  }
+
+  public void commit(Caller caller, String action, String subject, RecordChange... changes) {
+    commit(caller, action, subject, List.of(changes));
   }
 
   /// Returns an entry as a record change, to be committed together with the change that it reports.

@@ -59,7 +59,7 @@ public final class AuditExpiry {
   }
 
   private AuditRule rule() {
-    return records.get(RULE, "").map(Row::value).orElse(new AuditRule(Optional.empty()));
+    return records.value(RULE, "").orElse(new AuditRule(Optional.empty()));
   }
 
   private Pruned setRule(Caller caller, AuditRule rule) {
@@ -68,8 +68,7 @@ public final class AuditExpiry {
           "audit retention period: it must be greater than zero: use a value such as 365d");
     }
     String keep = rule.keepMillis().map(it -> Duration.ofMillis(it).toString()).orElse("forever");
-    records.change(
-        RULE.put("", rule), audit.entryAsChange(caller, "set-audit-rule", "keep=" + keep));
+    audit.commit(caller, "set-audit-rule", "keep=" + keep, RULE.put("", rule));
     return applyRetentionRule();
   }
 
@@ -78,11 +77,8 @@ public final class AuditExpiry {
     long count = deleteBatches(beforeMillis) + chain.deleteBefore(beforeMillis);
     // Always log a user's request, but log a run of the retention rule only if it deleted entries.
     if (count > 0 || caller.signedIn()) {
-      records.change(
-          audit.entryAsChange(
-              caller,
-              "prune-audit",
-              count + " entries before " + Instant.ofEpochMilli(beforeMillis)));
+      audit.commit(
+          caller, "prune-audit", count + " entries before " + Instant.ofEpochMilli(beforeMillis));
     }
     return new Pruned(count);
   }

@@ -156,8 +156,7 @@ public final class AuditReader {
             Failures.emptyOn(
                 Failures.USER_ERRORS, () -> new KeyScope(new BucketName(parts[0]), key))
                 .stream())
-        .anyMatch(
-            scope -> records.versions().list(scope, true, Optional.empty()).findAny().isPresent());
+        .anyMatch(scope -> records.versions().allVersions(scope).findAny().isPresent());
   }
 
   /// Returns the filter that follows a file or folder through the log. A name without a slash means

@@ -1,7 +1,5 @@
 package dev.millrace.records.audit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.AuditOperations.AuditEntry;
 import dev.millrace.model.JobId;
@@ -38,7 +36,7 @@ record Block(String previous, long newestMillis, List<AuditEntry> entries) {
           it.job().map(JobId::toString).orElse(""),
           it.via().orElse(""));
     }
-    return Sha256.of(text.toString().getBytes(UTF_8)).toString();
+    return Sha256.ofText(text.toString()).toString();
   }
 
   private static void append(StringBuilder text, Object... fields) {

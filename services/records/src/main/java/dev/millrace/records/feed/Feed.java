@@ -196,7 +196,7 @@ public final class Feed {
   }
 
   private Stream<StoredRecord> stored() {
-    return CatalogQuery.ListRecords.all(catalog::query, FeedEntry.KIND, key(""));
+    return catalog.records(FeedEntry.KIND, key(""));
   }
 
   /// Commits the changes in groups that each fit in one catalog command.

@@ -126,9 +126,7 @@ final class AccessKeys {
   }
 
   private Optional<StoredKey> stored(String id) {
-    return ID.matcher(id).matches()
-        ? records.get(kindOf(id), id).map(Row::value)
-        : Optional.empty();
+    return ID.matcher(id).matches() ? records.value(kindOf(id), id) : Optional.empty();
   }
 
   /// Whether a key is unexpired and its *parent* key, if any, is still valid. A temporary key's
@@ -229,7 +227,7 @@ final class AccessKeys {
     List<RecordChange> changes = deleteExpiredAndCheckLimit(account, id);
     changes.addAll(
         RevokedKeys.changesToForget(records, account, ended -> ended.accessKey().equals(id)));
-    changes.add(StoredKey.PERMANENT.put(id, key).expecting(before.map(Row::revision).orElse(0L)));
+    changes.add(StoredKey.PERMANENT.createOrReplace(id, before, key));
     changes.add(parts.audit().entryAsChange(caller, "create-access-key", key.user() + " " + id));
     return changes;
   }
@@ -342,9 +340,7 @@ final class AccessKeys {
           "access key '%s': no such key: run 'millrace users keys %s' to list them"
               .formatted(Text.printable(id), account.name()));
     }
-    changes.add(
-        parts.audit().entryAsChange(caller, "revoke-access-key", account.name() + " " + id));
-    records.change(changes);
+    parts.audit().commit(caller, "revoke-access-key", account.name() + " " + id, changes);
   }
 
   private Row<Account> requireOwnAccountOrAdmin(Caller caller, Optional<String> user) {

@@ -12,7 +12,6 @@ import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.Group;
 import dev.millrace.client.operation.AccountOperations.User;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
@@ -131,7 +130,7 @@ final class AccountLookup {
   }
 
   List<StoredGroup> groups() {
-    return records.all(StoredGroup.KIND, "").stream().map(Row::value).toList();
+    return records.values(StoredGroup.KIND, "").toList();
   }
 
   /// Builds a `Caller`, the identity and permissions with which requests run, from an account's
@@ -155,8 +154,7 @@ final class AccountLookup {
   /// removed.
   Optional<Caller> callerWithoutShares(String id, String credential) {
     return records
-        .get(Account.KIND, id)
-        .map(Row::value)
+        .value(Account.KIND, id)
         .filter(Account::active)
         .map(account -> {
           List<StoredGrant> grants = new ArrayList<>(account.grants());
@@ -184,7 +182,7 @@ final class AccountLookup {
               + name
               + "': it is reserved for Millrace: grant permissions on another bucket");
     }
-    return catalog.query(new CatalogQuery.GetBucket(name)).id();
+    return catalog.bucket(name).id();
   }
 
   /// The grants whose buckets still exist. Bucket ids are compared, so a grant doesn't apply to a

@@ -313,8 +313,8 @@ public final class Accounts {
         all.put("The policy '" + it.name() + "' of " + account.name(), List.of(it.json()));
       }
     }
-    records.stream(StoredKey.PERMANENT, "")
-        .map(Row::value)
+    records
+        .values(StoredKey.PERMANENT, "")
         .forEach(key ->
             key.policy()
                 .ifPresent(json ->

@@ -1,7 +1,5 @@
 package dev.millrace.rights.accounts;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.model.Sha256;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +18,7 @@ final class AdaptedNames {
     String lower = source.toLowerCase(Locale.ROOT);
     String plain = lower.replaceAll("[^a-z0-9]+", "-");
     String stem = plain.substring(0, Math.min(plain.length(), STEM_CHARS)).replaceAll("^-|-$", "");
-    String digest = Sha256.of(source.getBytes(UTF_8)).toString().substring(0, DIGEST_CHARS);
+    String digest = Sha256.ofText(source).toString().substring(0, DIGEST_CHARS);
     return Stream.of(
             AccountLookup.isName(lower) ? lower : stem,
             stem.isEmpty() ? digest : stem + "-" + digest)

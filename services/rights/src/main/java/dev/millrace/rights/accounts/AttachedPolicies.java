@@ -98,7 +98,7 @@ public final class AttachedPolicies {
   }
 
   private OfAccount read(String id, String name) {
-    Optional<Stored> accountPolicies = records.get(KIND, id).map(Row::value);
+    Optional<Stored> accountPolicies = records.value(KIND, id);
     Optional<String> source = accountPolicies.map(Stored::sourceName).filter(it -> !it.isEmpty());
     // For an account imported from MinIO, `${aws:username}` stands for the name that it had there.
     String user = source.orElse(name);
@@ -140,11 +140,10 @@ public final class AttachedPolicies {
                         .formatted(Text.printable(request.policy()), request.name())));
     Map<String, String> rest = new TreeMap<>(row.value().policies);
     rest.remove(request.policy());
-    records.change(
-        KIND.replace(row, new Stored(row.value().sourceName, rest)),
-        audit.entryAsChange(
-            caller,
-            request.group() ? "detach-group" : "detach",
-            request.name() + " " + request.policy()));
+    audit.commit(
+        caller,
+        request.group() ? "detach-group" : "detach",
+        request.name() + " " + request.policy(),
+        KIND.replace(row, new Stored(row.value().sourceName, rest)));
   }
 }

@@ -1,7 +1,6 @@
 package dev.millrace.rights.accounts;
 
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -17,7 +16,7 @@ public final class CredentialStatus {
   /// Returns the ids of an account's working sessions and tokens. A disabled, suspended or removed
   /// account has none.
   public static Set<String> validIds(Records records, String account, long nowMillis) {
-    if (records.get(Account.KIND, account).map(Row::value).filter(Account::active).isEmpty()) {
+    if (records.value(Account.KIND, account).filter(Account::active).isEmpty()) {
       return Set.of();
     }
     return records.stream(Credentials.KIND, account + "/")

@@ -1,7 +1,5 @@
 package dev.millrace.rights.accounts;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
@@ -138,8 +136,7 @@ final class Credentials {
   boolean belongsToSuspendedAccount(String secret) {
     return SECRET.matcher(secret).matches()
         && records
-            .get(Account.KIND, secret.substring(0, ID_CHARS))
-            .map(Row::value)
+            .value(Account.KIND, secret.substring(0, ID_CHARS))
             .filter(account -> account.enabled() && !account.active())
             .isPresent();
   }
@@ -184,8 +181,7 @@ final class Credentials {
   private boolean checkAndExtendSession(Row<Stored> session, boolean countsAsActivity) {
     Optional<Account> account =
         records
-            .get(Account.KIND, session.key().substring(0, ID_CHARS))
-            .map(Row::value)
+            .value(Account.KIND, session.key().substring(0, ID_CHARS))
             .filter(it -> !rules.lacksSecondFactor(it));
     if (account.isPresent() && countsAsActivity) {
       updateExpiry(
@@ -284,10 +280,8 @@ final class Credentials {
                   request.lifeMillis(),
                   request.limit()),
               changes);
-      changes.add(
-          audit.entryAsChange(
-              caller, "create-token", account.name() + " " + issued.credential().id()));
-      records.change(changes);
+      audit.commit(
+          caller, "create-token", account.name() + " " + issued.credential().id(), changes);
       return issued;
     });
   }
@@ -303,16 +297,14 @@ final class Credentials {
                     ErrorCode.NO_SUCH_RECORD,
                     "token '%s': no such token or session: run 'millrace users tokens %s' to list them"
                         .formatted(Text.printable(request.id()), account.name())));
-    records.change(
-        KIND.delete(row.key()),
-        audit.entryAsChange(caller, "revoke-credential", account.name() + " " + request.id()));
+    audit.commit(
+        caller, "revoke-credential", account.name() + " " + request.id(), KIND.delete(row.key()));
   }
 
   private void signOut(Caller caller) {
     for (Row<Stored> row : credentialsOf(caller.id())) {
       if (row.value().session() && idOf(row.key()).equals(caller.credential())) {
-        records.change(
-            KIND.delete(row.key()), audit.entryAsChange(caller, "sign-out", caller.name()));
+        audit.commit(caller, "sign-out", caller.name(), KIND.delete(row.key()));
       }
     }
   }
@@ -383,7 +375,7 @@ final class Credentials {
   }
 
   private static String keyOf(String secret) {
-    return secret.substring(0, ID_CHARS) + "/" + Sha256.of(secret.getBytes(UTF_8));
+    return secret.substring(0, ID_CHARS) + "/" + Sha256.ofText(secret);
   }
 
   static String idOf(String key) {

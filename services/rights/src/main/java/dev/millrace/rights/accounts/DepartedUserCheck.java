@@ -94,7 +94,7 @@ public final class DepartedUserCheck {
   }
 
   static Optional<Outcome> lastOutcome(Records records) {
-    return records.get(KIND, KEY).map(Row::value);
+    return records.value(KIND, KEY);
   }
 
   /// Runs the check if the last one is too old, or used other settings. Nothing is checked if no

@@ -9,7 +9,6 @@ import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccessOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.quota.QuotaScope;
 import dev.millrace.net.Catalog;
@@ -137,8 +136,7 @@ public final class DisabledCapabilities implements DestroyCheck {
 
   /// Without versioning, an ordinary delete is just as permanent, so there is nothing to protect.
   private boolean hasHistory(BucketName bucket) {
-    return catalog.query(new CatalogQuery.GetBucket(bucket)).settings().versioning()
-        != BucketSettings.Versioning.OFF;
+    return catalog.bucket(bucket).settings().versioning() != BucketSettings.Versioning.OFF;
   }
 
   /// Returns the ACCESS_DENIED error for a caller whose capability is disabled.
@@ -164,7 +162,7 @@ public final class DisabledCapabilities implements DestroyCheck {
   }
 
   private Stored read(String key) {
-    return records.get(KIND, key).map(Row::value).orElse(Stored.DEFAULT);
+    return records.value(KIND, key).orElse(Stored.DEFAULT);
   }
 
   private AccessOperations.Withheld view(Optional<String> user) {
@@ -203,15 +201,14 @@ public final class DisabledCapabilities implements DestroyCheck {
       if (request.ownBucketsOnly().orElse(false)) {
         granted.remove(Capability.DESTROY);
       }
-      records.change(
-          KIND.replace(row, new Stored(next, Optional.of(granted))),
-          audit.entryAsChange(
-              caller,
-              "set-withheld",
-              request.user().orElse("(all)")
-                  + " "
-                  + words(next)
-                  + (granted.isEmpty() ? "" : " granted " + words(granted))));
+      audit.commit(
+          caller,
+          "set-withheld",
+          request.user().orElse("(all)")
+              + " "
+              + words(next)
+              + (granted.isEmpty() ? "" : " granted " + words(granted)),
+          KIND.replace(row, new Stored(next, Optional.of(granted))));
       cache.clear();
       return view(request.user());
     });

@@ -160,17 +160,14 @@ record ExternalAccounts(
       // Write the account and its sign-in index (`ALIAS`) directly. It is still the same person, so
       // their sessions stay valid.
       parts
-          .records()
-          .change(
+          .audit()
+          .commit(
+              AUTHOR,
+              "link-user",
+              row.value().name() + " " + after.issuer() + " " + after.subject(),
               Account.KIND.replace(row, row.value().withExternal(Optional.of(after))),
               Account.Name.ALIAS.delete(before.signInKey()),
-              Account.Name.ALIAS.create(after.signInKey(), new Account.Name(row.key())),
-              parts
-                  .audit()
-                  .entryAsChange(
-                      AUTHOR,
-                      "link-user",
-                      row.value().name() + " " + after.issuer() + " " + after.subject()));
+              Account.Name.ALIAS.create(after.signInKey(), new Account.Name(row.key())));
       return person;
     });
   }

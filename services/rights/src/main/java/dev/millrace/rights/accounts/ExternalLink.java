@@ -1,7 +1,5 @@
 package dev.millrace.rights.accounts;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.model.Sha256;
 import dev.millrace.signin.ExternalPerson;
 import java.util.List;
@@ -29,7 +27,7 @@ record ExternalLink(
   /// The index key for this identity. It contains no `@`, so it can't collide with an e-mail
   /// address.
   String signInKey() {
-    return Sha256.of((issuer + "\n" + subject).getBytes(UTF_8)).toString();
+    return Sha256.ofText(issuer + "\n" + subject).toString();
   }
 
   /// Returns the suspended link of a user whom the directory or provider has just rejected. When an

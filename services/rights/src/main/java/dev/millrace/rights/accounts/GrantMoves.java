@@ -69,8 +69,8 @@ public final class GrantMoves implements MoveParticipant {
         .forEach(group -> effects.addAll(plan(move, "the group " + group.name(), group.grants())));
 
     // Check all permanent S3 access keys, and then all tokens. The empty prefix lists every record.
-    records.stream(StoredKey.PERMANENT, "")
-        .map(Row::value)
+    records
+        .values(StoredKey.PERMANENT, "")
         .forEach(key ->
             credentialLimitEffect(move, "An access key of " + key.user(), key.limit())
                 .ifPresent(effects::add));

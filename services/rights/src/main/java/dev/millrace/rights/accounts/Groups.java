@@ -70,7 +70,7 @@ final class Groups {
   private Group add(Caller caller, String name) {
     var group = new StoredGroup(AccountLookup.checkedName("group", name), List.of(), List.of());
     return Records.retrying(() -> {
-      records.change(changeToCreate(group), audit.entryAsChange(caller, "add-group", name));
+      audit.commit(caller, "add-group", name, changeToCreate(group));
       // `view` converts a group to its API form. A new group has no members to look up.
       return accountLookup.view(group, /* accounts= */ List.of());
     });
@@ -93,10 +93,12 @@ final class Groups {
   }
 
   private void remove(Caller caller, String name) {
-    records.change(
+    audit.commit(
+        caller,
+        "remove-group",
+        name,
         StoredGroup.KIND.delete(accountLookup.group(name).key()),
-        AttachedPolicies.KIND.delete(AttachedPolicies.keyOfGroup(name)),
-        audit.entryAsChange(caller, "remove-group", name));
+        AttachedPolicies.KIND.delete(AttachedPolicies.keyOfGroup(name)));
   }
 
   private Group setMember(Caller caller, Membership request, boolean member) {
@@ -176,8 +178,7 @@ final class Groups {
     return Records.retrying(() -> {
       Row<StoredGroup> row = accountLookup.group(name);
       StoredGroup next = change.apply(row.value());
-      records.change(
-          StoredGroup.KIND.replace(row, next), audit.entryAsChange(caller, action, subject));
+      audit.commit(caller, action, subject, StoredGroup.KIND.replace(row, next));
       return accountLookup.view(next, accountLookup.accounts());
     });
   }

@@ -1,12 +1,9 @@
 package dev.millrace.rights.accounts;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.model.Sha256;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import java.util.Optional;
 
 /// Remembers what earlier imports of MinIO's users have stored, so that importing again doesn't
@@ -25,7 +22,7 @@ record ImportMemory(Records records) {
 
   /// Whether the last import of an entry had these permissions too.
   boolean isUnchanged(String name, String permissions) {
-    return records.get(KIND, name).map(Row::value).equals(Optional.of(entry(permissions)));
+    return records.value(KIND, name).equals(Optional.of(entry(permissions)));
   }
 
   static RecordChange remember(String name, String permissions) {
@@ -33,6 +30,6 @@ record ImportMemory(Records records) {
   }
 
   private static Entry entry(String permissions) {
-    return new Entry(Sha256.of(permissions.getBytes(UTF_8)).toString());
+    return new Entry(Sha256.ofText(permissions).toString());
   }
 }

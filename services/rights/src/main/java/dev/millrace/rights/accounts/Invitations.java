@@ -1,7 +1,5 @@
 package dev.millrace.rights.accounts;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -55,11 +53,13 @@ record Invitations(
     var stored = new Stored(hash(code), parts.clock().currentMillis() + LIFETIME.toMillis());
     // Rewrite the account unchanged, so that the commit fails if it has changed since the check.
     parts
-        .records()
-        .change(
+        .audit()
+        .commit(
+            caller,
+            "invite-user",
+            name,
             Account.KIND.replace(row, row.value()),
-            KIND.put(row.key(), stored),
-            parts.audit().entryAsChange(caller, "invite-user", name));
+            KIND.put(row.key(), stored));
     return new InvitationLink(
         name, publicUrl.get() + "/invitation?code=" + code, stored.expiresMillis());
   }
@@ -99,6 +99,6 @@ record Invitations(
   }
 
   private static String hash(String code) {
-    return Sha256.of(code.getBytes(UTF_8)).toString();
+    return Sha256.ofText(code).toString();
   }
 }

@@ -36,7 +36,7 @@ record KeyLimits(Catalog catalog) {
             "permissions of a restricted key: they must not be empty or include 'share': choose one or more of read, write and delete");
       }
       // This query fails if the bucket doesn't exist.
-      limit.get().bucket().ifPresent(name -> catalog.query(new CatalogQuery.GetBucket(name)));
+      limit.get().bucket().ifPresent(name -> catalog.bucket(name));
     }
   }
 

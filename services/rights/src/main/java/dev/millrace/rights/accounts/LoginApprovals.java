@@ -1,7 +1,5 @@
 package dev.millrace.rights.accounts;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -144,15 +142,12 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
               pending.expiresMillis(),
               Optional.of(new Approver(caller.id(), caller.credential())));
       parts
-          .records()
-          .change(
-              request.approve() ? KIND.replace(row, approved) : KIND.delete(row),
-              parts
-                  .audit()
-                  .entryAsChange(
-                      caller,
-                      request.approve() ? "approve-login" : "refuse-login",
-                      caller.name() + " " + pending.address()));
+          .audit()
+          .commit(
+              caller,
+              request.approve() ? "approve-login" : "refuse-login",
+              caller.name() + " " + pending.address(),
+              request.approve() ? KIND.replace(row, approved) : KIND.delete(row));
     });
   }
 
@@ -216,6 +211,6 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
   }
 
   private static Sha256 hash(String secret) {
-    return Sha256.of(secret.getBytes(UTF_8));
+    return Sha256.ofText(secret);
   }
 }

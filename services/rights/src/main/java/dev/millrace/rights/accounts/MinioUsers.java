@@ -85,11 +85,7 @@ record MinioUsers(
       changes.add(AttachedPolicies.KIND.put(AttachedPolicies.keyOfGroup(name), policies));
       changes.add(ImportMemory.remember(entry, policies.toString()));
     }
-    changes.add(
-        parts
-            .audit()
-            .entryAsChange(caller, "import-group", name + " " + group.policies().keySet()));
-    parts.records().change(changes);
+    parts.audit().commit(caller, "import-group", name + " " + group.policies().keySet(), changes);
     return new Imported(Optional.of(name), differences);
   }
 
@@ -127,19 +123,15 @@ record MinioUsers(
       changes.addAll(memberships(account, user.groups()));
       changes.add(ImportMemory.remember(entry, permissions));
     }
-    changes.add(
-        parts
-            .audit()
-            .entryAsChange(
-                caller,
-                "import-user",
-                "%s enabled=%s policies=%s groups=%s"
-                    .formatted(
-                        account.name(),
-                        account.enabled(),
-                        user.policies().keySet(),
-                        user.groups())));
-    parts.records().change(changes);
+    parts
+        .audit()
+        .commit(
+            caller,
+            "import-user",
+            "%s enabled=%s policies=%s groups=%s"
+                .formatted(
+                    account.name(), account.enabled(), user.policies().keySet(), user.groups()),
+            changes);
     return new Imported(Optional.of(account.name()), differences);
   }
 

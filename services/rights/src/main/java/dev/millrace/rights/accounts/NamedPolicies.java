@@ -82,7 +82,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
   }
 
   private Optional<Definition> find(String name) {
-    return records.get(KIND, name).map(Row::value).or(() -> builtIn(name));
+    return records.value(KIND, name).or(() -> builtIn(name));
   }
 
   private Optional<Definition> builtIn(String name) {
@@ -153,8 +153,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
         changes.add(AttachedPolicies.KIND.replace(row, withReference(row.value(), name)));
       }
     }
-    changes.add(audit.entryAsChange(caller, "set-policy", name));
-    records.change(changes);
+    audit.commit(caller, "set-policy", name, changes);
     return listByName(name).getFirst();
   }
 
@@ -198,7 +197,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
           List.of(
               "a policy with this name already exists and was kept; imported accounts and groups use the MinIO version"));
     }
-    records.change(KIND.put(name, incoming), audit.entryAsChange(caller, "import-policy", name));
+    audit.commit(caller, "import-policy", name, KIND.put(name, incoming));
     return new Imported(Optional.of(name), List.of());
   }
 
@@ -227,7 +226,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
                 "it is built in and can't be removed: it grants nothing unless you attach it")
             : missing(name);
       }
-      records.change(KIND.delete(row.get()), audit.entryAsChange(caller, "remove-policy", name));
+      audit.commit(caller, "remove-policy", name, KIND.delete(row.get()));
     });
   }
 
@@ -257,10 +256,11 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
               .orElseGet(() ->
                   AttachedPolicies.KIND.create(
                       key, new Stored(/* sourceName= */ "", Map.of(name, BY_NAME)))));
-      changes.add(
-          audit.entryAsChange(
-              caller, request.group() ? "attach-group" : "attach", request.name() + " " + name));
-      records.change(changes);
+      audit.commit(
+          caller,
+          request.group() ? "attach-group" : "attach",
+          request.name() + " " + name,
+          changes);
     });
   }
 

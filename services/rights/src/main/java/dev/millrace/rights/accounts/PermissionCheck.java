@@ -6,12 +6,22 @@ import dev.millrace.base.Text;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Right;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectRef;
 import java.util.Locale;
 
 /// Decides whether a caller has a permission on a key, or on all keys with a prefix.
 @FunctionalInterface
 public interface PermissionCheck {
   boolean may(Caller caller, Right right, BucketName bucket, String key);
+
+  default boolean may(Caller caller, Right right, KeyScope scope) {
+    return may(caller, right, scope.bucket(), scope.path());
+  }
+
+  default boolean may(Caller caller, Right right, ObjectRef file) {
+    return may(caller, right, file.bucket(), file.key().value());
+  }
 
   /// Called whenever [#require] denies access.
   default void onRefused(Caller caller, Right right, BucketName bucket, String key) {}
@@ -27,6 +37,14 @@ public interface PermissionCheck {
               .formatted(
                   Text.printable(bucket + "/" + key), right.name().toLowerCase(Locale.ROOT)));
     }
+  }
+
+  default void require(Caller caller, Right right, KeyScope scope) {
+    require(caller, right, scope.bucket(), scope.path());
+  }
+
+  default void require(Caller caller, Right right, ObjectRef file) {
+    require(caller, right, file.bucket(), file.key().value());
   }
 
   /// Requires [Right#DELETE] for a call that destroys versions or makes them expire. The caller

@@ -68,8 +68,7 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
     Optional<Account> owner =
         parts
             .records()
-            .get(Account.KIND, row.key())
-            .map(Row::value)
+            .value(Account.KIND, row.key())
             .filter(it ->
                 it.active()
                     && it.usesOpenId()

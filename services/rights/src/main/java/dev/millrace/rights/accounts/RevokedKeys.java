@@ -5,7 +5,6 @@ import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -33,8 +32,8 @@ public final class RevokedKeys {
   ///
   /// @param account empty for all accounts
   static List<AccessKey> list(Records records, Optional<Account> account, long nowMillis) {
-    return records.stream(KIND, account.map(it -> it.id() + "/").orElse(""))
-        .map(Row::value)
+    return records
+        .values(KIND, account.map(it -> it.id() + "/").orElse(""))
         .filter(key -> key.expiresMillis().orElse(Long.MAX_VALUE) > nowMillis)
         .sorted(Comparator.comparingLong(AccessKey::createdMillis).reversed())
         .toList();

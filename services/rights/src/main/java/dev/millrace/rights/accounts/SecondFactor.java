@@ -1,7 +1,5 @@
 package dev.millrace.rights.accounts;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Sha256;
@@ -71,7 +69,7 @@ record SecondFactor(
   }
 
   private static String hash(String recoveryCode) {
-    return Sha256.of(normalizeCode(recoveryCode).getBytes(UTF_8)).toString();
+    return Sha256.ofText(normalizeCode(recoveryCode)).toString();
   }
 
   private static String normalizeCode(String code) {

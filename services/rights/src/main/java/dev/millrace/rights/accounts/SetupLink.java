@@ -76,7 +76,7 @@ final class SetupLink {
 
   private String codeOf(Nonce nonce) {
     String input = KEY + nonce.value() + Text.hex(parts.secret().get().toArray());
-    return Sha256.of(input.getBytes(UTF_8)).toString().substring(0, CODE_CHARS);
+    return Sha256.ofText(input).toString().substring(0, CODE_CHARS);
   }
 
   private Issued run(Caller caller, AccountOperations.FirstRun request) {

@@ -51,7 +51,7 @@ public final class StoredSandboxPolicy implements SandboxSettings {
   /// Disabled accounts count too, because their files are still stored.
   @Override
   public boolean hasOnlyOwner() {
-    List<Row<Account>> accounts = records.list(Account.KIND, "", Optional.empty(), 2).entries();
+    List<Row<Account>> accounts = records.first(Account.KIND, "", 2);
     return accounts.size() < 2
         && accounts.stream().allMatch(row -> row.value().role() == Role.ADMINISTRATOR);
   }
@@ -84,8 +84,6 @@ public final class StoredSandboxPolicy implements SandboxSettings {
     String subject =
         "minimum=%s restricted-commands=%s"
             .formatted(after.minimum().label(), after.restrictedCommands() ? "on" : "off");
-    records.change(
-        KIND.put("", after).expecting(row.map(Row::revision).orElse(0L)),
-        audit.entryAsChange(caller, "set-sandbox-policy", subject));
+    audit.commit(caller, "set-sandbox-policy", subject, KIND.createOrReplace("", row, after));
   }
 }

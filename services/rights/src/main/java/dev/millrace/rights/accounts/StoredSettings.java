@@ -163,10 +163,12 @@ final class StoredSettings {
           }
         });
     parts
-        .records()
-        .change(
-            KIND.put(KEY, stored).expecting(before.revision()),
-            parts.audit().entryAsChange(caller, "change-sign-in", String.join(" ", paths)));
+        .audit()
+        .commit(
+            caller,
+            "change-sign-in",
+            String.join(" ", paths),
+            KIND.put(KEY, stored).expecting(before.revision()));
     return true;
   }
 }

@@ -7,7 +7,6 @@ import dev.millrace.client.operation.AccessKeyOperations.CreateKey;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,19 +50,17 @@ final class TemporaryKeys {
     long end = key.expiresMillis().orElseThrow();
     String id = "MT%012X%016X".formatted(end, parts.random().nextLong());
     List<RecordChange> changes = new ArrayList<>();
-    records
-        .list(StoredKey.TEMPORARY, "", Optional.empty(), MAX_DELETED_PER_ISSUE)
-        .entries()
-        .stream()
+    records.first(StoredKey.TEMPORARY, "", MAX_DELETED_PER_ISSUE).stream()
         .filter(row -> row.value().expired(key.createdMillis()))
         .forEach(row -> changes.add(StoredKey.TEMPORARY.delete(row.key())));
     changes.add(StoredKey.TEMPORARY.create(id, key));
-    changes.add(
-        parts
-            .audit()
-            .entryAsChange(
-                caller, "create-temporary-key", account.name() + " " + id + " " + session.name()));
-    records.change(changes);
+    parts
+        .audit()
+        .commit(
+            caller,
+            "create-temporary-key",
+            account.name() + " " + id + " " + session.name(),
+            changes);
     return new S3Access.TemporaryKey(
         account.name(), id, key.secret(parts.keys()), key.sessionToken(parts.keys()), end);
   }
@@ -72,8 +69,7 @@ final class TemporaryKeys {
   /// key of the same account.
   private StoredKey.Parent parent(Account account, String id) {
     return records
-        .get(StoredKey.PERMANENT, id)
-        .map(Row::value)
+        .value(StoredKey.PERMANENT, id)
         .filter(key -> !key.limited() && key.account().equals(account.id()))
         .map(key -> new StoredKey.Parent(id, key.createdMillis()))
         .orElseThrow(() ->

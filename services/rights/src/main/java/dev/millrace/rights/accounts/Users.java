@@ -305,8 +305,7 @@ final class Users {
       row.value().signInKey().map(Account.Name.ALIAS::delete).ifPresent(changes::add);
       changes.add(Invitations.KIND.delete(row.key()));
       changes.add(RefreshTokens.KIND.delete(row.key()));
-      changes.add(parts.audit().entryAsChange(caller, "remove-user", name));
-      records.change(changes);
+      parts.audit().commit(caller, "remove-user", name, changes);
     });
   }
 

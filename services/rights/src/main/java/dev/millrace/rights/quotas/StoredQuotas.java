@@ -3,7 +3,6 @@ package dev.millrace.rights.quotas;
 import dev.millrace.base.Bytes;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.catalog.CatalogCommand;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.quota.Quota;
 import dev.millrace.model.quota.QuotaScope;
 import dev.millrace.model.quota.StorageUse;
@@ -109,7 +108,8 @@ public final class StoredQuotas {
 
   private <T> Map<QuotaScope, T> all(String kind, Function<Bytes, T> read) {
     Map<QuotaScope, T> all = new LinkedHashMap<>();
-    CatalogQuery.ListRecords.all(catalog::query, kind, "")
+    catalog
+        .records(kind, "")
         .forEach(record -> all.put(new QuotaScope(record.key()), read.apply(record.value())));
     return all;
   }

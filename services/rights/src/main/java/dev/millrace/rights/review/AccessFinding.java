@@ -1,7 +1,5 @@
 package dev.millrace.rights.review;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.client.operation.AccessOperations.AccessEntry;
 import dev.millrace.model.Sha256;
 import java.util.List;
@@ -18,7 +16,6 @@ public record AccessFinding(AccessEntry entry, Predicate<String> concerns, Optio
 
   /// Derives an id that stays the same as long as these parts do.
   public static Optional<String> id(Object... parts) {
-    return Optional.of(
-        Sha256.of(List.of(parts).toString().getBytes(UTF_8)).toString().substring(0, ID_CHARS));
+    return Optional.of(Sha256.ofText(List.of(parts).toString()).toString().substring(0, ID_CHARS));
   }
 }

@@ -49,7 +49,7 @@ public record CredentialReset(
     Map<String, Long> revokedByKind = new TreeMap<>();
     replaceHomeToken.run();
     var _ = deleteAll(revokedByKind);
-    records.change(audit.entryAsChange(caller, "end-credentials", revokedByKind.toString()));
+    audit.commit(caller, "end-credentials", revokedByKind.toString());
     KeyRotation rotation = admin.apply(caller).rotateKey();
     for (int round = 0; round < MAX_ROUNDS; round++) {
       Waits.uninterrupted(() -> Thread.sleep(CACHE_LIFETIME));

@@ -115,7 +115,7 @@ public final class AccessRules implements PolicyRules {
     return Failures.emptyOn(
         ErrorCode.NO_SUCH_BUCKET,
         () -> {
-          long id = catalog.query(new CatalogQuery.GetBucket(bucket)).id();
+          long id = catalog.bucket(bucket).id();
           Stored stored = storedOrDefault(records.get(KIND, bucket.value()), id);
           BucketAccess access = stored.access;
           return new Rules(
@@ -164,13 +164,10 @@ public final class AccessRules implements PolicyRules {
       BucketName bucket, UnaryOperator<Stored> change, RecordChange auditEntry) {
     try {
       Records.retry(() -> {
-        long id = catalog.query(new CatalogQuery.GetBucket(bucket)).id();
+        long id = catalog.bucket(bucket).id();
         Optional<Row<Stored>> row = records.get(KIND, bucket.value());
         Stored next = change.apply(storedOrDefault(row, id));
-        records.change(
-            row.map(read -> KIND.replace(read, next))
-                .orElseGet(() -> KIND.create(bucket.value(), next)),
-            auditEntry);
+        records.change(KIND.createOrReplace(bucket.value(), row, next), auditEntry);
       });
     } finally {
       cache.clear();

@@ -25,7 +25,6 @@ import dev.millrace.model.Sha256;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -84,8 +83,7 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
     Bucket bucket = access.as(caller).files().objects().bucket(request.bucket());
     ImportState before =
         records
-            .get(KIND, bucket.name().value())
-            .map(Row::value)
+            .value(KIND, bucket.name().value())
             .filter(it -> it.bucketId() == bucket.id())
             .orElseGet(() -> new ImportState(bucket.id(), List.of(), Map.of()));
     List<String> sources =

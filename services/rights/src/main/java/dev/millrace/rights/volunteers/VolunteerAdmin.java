@@ -107,14 +107,16 @@ public final class VolunteerAdmin {
     String id = new Id128(random.nextLong(), random.nextLong()).toString();
     Records.retrying(() -> {
       requireCanAdd(name);
-      records.change(
+      audit.commit(
+          caller,
+          "add-volunteer",
+          name,
           TOKENS.create(name, new Token(id, VolunteerRecords.hash(token), clock.currentMillis())),
           REPUTATIONS.create(id, VolunteerReputation.NEW),
           UncheckedJobs.HISTORIES.create(
               id,
               new UncheckedJobs.History(
-                  name, clock.currentMillis(), /* suspended= */ false, /* indexed= */ true)),
-          audit.entryAsChange(caller, "add-volunteer", name));
+                  name, clock.currentMillis(), /* suspended= */ false, /* indexed= */ true)));
       return true;
     });
     // Quote a URL with an IPv6 address, because a shell would read its brackets as a pattern.
@@ -158,14 +160,16 @@ public final class VolunteerAdmin {
       // A suspended volunteer keeps its history record, so that the results that it may have
       // corrupted can still be found. Deleting a record by its `Row` succeeds only if it hasn't
       // changed since it was read.
-      records.change(
+      audit.commit(
+          caller,
+          "revoke-volunteer",
+          name,
           TOKENS.delete(row),
           reputation.map(REPUTATIONS::delete).orElse(REPUTATIONS.delete(id)),
           reputation.filter(it -> it.value().suspended()).isPresent()
               ? volunteers.suspension(row)
               : UncheckedJobs.HISTORIES.delete(id),
-          PRESENCES.delete(id),
-          audit.entryAsChange(caller, "revoke-volunteer", name));
+          PRESENCES.delete(id));
       return true;
     });
   }
@@ -178,10 +182,11 @@ public final class VolunteerAdmin {
           "bucket '" + bucket + "': it is reserved for Millrace: choose one of your own buckets");
     }
     var allowed = new VolunteerRecords.Allowed(volunteers.bucketId(bucket));
-    records.change(
-        request.allowed() ? BUCKETS.put(bucket.value(), allowed) : BUCKETS.delete(bucket.value()),
-        audit.entryAsChange(
-            caller, request.allowed() ? "allow-volunteers" : "deny-volunteers", bucket.value()));
+    audit.commit(
+        caller,
+        request.allowed() ? "allow-volunteers" : "deny-volunteers",
+        bucket.value(),
+        request.allowed() ? BUCKETS.put(bucket.value(), allowed) : BUCKETS.delete(bucket.value()));
   }
 
   private Volunteers list() {

@@ -10,7 +10,6 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.VolunteerId;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.task.VolunteerReputation;
 import dev.millrace.model.task.VolunteerVerdict;
@@ -108,7 +107,7 @@ public final class VolunteerRecords implements VolunteerLedger {
   }
 
   static String hash(String token) {
-    return Sha256.of(token.getBytes(UTF_8)).toString();
+    return Sha256.ofText(token).toString();
   }
 
   /// Finds the holder of a token, which is a name, a colon and a secret.
@@ -154,7 +153,7 @@ public final class VolunteerRecords implements VolunteerLedger {
   }
 
   long bucketId(BucketName bucket) {
-    return catalog.query(new CatalogQuery.GetBucket(bucket)).id();
+    return catalog.bucket(bucket).id();
   }
 
   /// Applies *verdicts*, the outcomes of checking volunteers' results, to their reputations. A
@@ -274,15 +273,14 @@ public final class VolunteerRecords implements VolunteerLedger {
 
   /// Returns the address that a gateway has recorded with [#advertise].
   public Optional<GatewayAddress> advertisedAddress(NodeId gateway) {
-    return records.get(GATEWAYS, gateway.toString()).map(Row::value);
+    return records.value(GATEWAYS, gateway.toString());
   }
 
   /// Records a gateway's address, so that volunteers and logged-in clients can fail over to it.
   /// Returns the addresses of all gateways to pass on to volunteers, or an empty list if there are
   /// no volunteers.
   public List<GatewayAddress> advertise(NodeId gateway, Supplier<GatewayAddress> address) {
-    boolean hasVolunteers =
-        !records.list(TOKENS, "", Optional.empty(), /* limit= */ 1).entries().isEmpty();
+    boolean hasVolunteers = !records.first(TOKENS, "", /* limit= */ 1).isEmpty();
     GatewayAddress currentAddress = address.get();
     if (!advertisedAddress(gateway).equals(Optional.of(currentAddress))) {
       records.change(GATEWAYS.put(gateway.toString(), currentAddress));
