@@ -3,6 +3,8 @@ package dev.millrace.client;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.Operation;
+import java.util.List;
 
 /// Authenticates callers for a frontend, such as the HTTP API or the console, and provides a
 /// [Millrace] that is limited to their permissions. Thread-safe.
@@ -33,6 +35,11 @@ public interface Access {
   /// Returns a [Millrace] with this caller's permissions. It is cheap to create, so get one for
   /// each request. It need not be closed.
   Millrace as(Caller caller);
+
+  /// Returns the operations that [Millrace#call] handles. The HTTP API has a route for each.
+  default List<Operation<?, ?>> operations() {
+    return List.of();
+  }
 
   /// Returns the caller's [Jobs] API, for a submission that may be a retry. If any gateway has
   /// recently seen the same idempotency key from the same account with the same session or token,

@@ -3,8 +3,9 @@ package dev.millrace.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.api.JobJson;
+import dev.millrace.client.api.JobOperations.Attempts;
 import dev.millrace.client.api.JsonObject;
-import dev.millrace.client.api.WorkJson;
+import dev.millrace.client.operation.RecordJson;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
@@ -32,10 +33,10 @@ final class WorkJsonTest {
         new JobHistory(
             IntStream.range(0, JobHistory.PAGE_ATTEMPTS).mapToObj(jobs::attempt).toList(),
             List.of(jobs.work()));
-    JsonObject json = sent(WorkJson.of(page));
-    assertThat(WorkJson.history(json)).isEqualTo(page);
-    assertThat(json.integer("next")).isEqualTo(JobHistory.PAGE_ATTEMPTS);
-    assertThat(sent(WorkJson.of(page.page(1))).has("next")).isFalse();
+    byte[] json = RecordJson.bytes(Attempts.of(page));
+    assertThat(RecordJson.read(json, Attempts.class).toHistory()).isEqualTo(page);
+    assertThat(JsonObject.parse(json).integer("next")).isEqualTo(JobHistory.PAGE_ATTEMPTS);
+    assertThat(RecordJson.fields(Attempts.of(page.page(1)))).doesNotContainKey("next");
   }
 
   @Test

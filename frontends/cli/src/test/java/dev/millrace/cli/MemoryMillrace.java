@@ -48,7 +48,6 @@ import dev.millrace.testkit.TestKeys;
 import dev.millrace.testkit.WatchedLeases;
 import java.io.ByteArrayOutputStream;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -193,13 +192,7 @@ public final class MemoryMillrace implements Millrace {
       public LedgerReport ledger(boolean current) {
         return new LedgerReport(
             new Redundancy(
-                2,
-                damaged.size(),
-                0,
-                0,
-                counting,
-                0,
-                new Redundancy.Repairing(0, 0, 0, Duration.ZERO)),
+                2, damaged.size(), 0, 0, counting, 0, new Redundancy.Repairing(0, 0, 0, 0)),
             List.of(new Problem("this home is on one machine", "start a cluster", true)));
       }
 

@@ -9,11 +9,7 @@ import dev.millrace.client.api.AdminOperations.Nodes;
 import dev.millrace.client.api.AdminOperations.ScrubOfNode;
 import dev.millrace.client.api.AdminOperations.Scrubs;
 import dev.millrace.client.api.ApiNames;
-import dev.millrace.client.api.ClusterJson;
-import dev.millrace.gateway.schema.ClusterSchemas;
-import dev.millrace.http.Exchange;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,13 +34,7 @@ final class AdminRoutes {
           route(AdminOperations.ADD_DISK, (admin, it) -> admin.addDisk(it.path())),
           routeWithoutContent(
               AdminOperations.REMOVE_DISK, (admin, it) -> admin.removeDisk(it.path())),
-          RouteSchema.of("ledger", "GET /ledger", "Counts file versions by redundancy state")
-              .query(
-                  "current",
-                  boolean.class,
-                  "Check the disks first, and wait for the count to finish")
-              .responds(ClusterSchemas.Ledger.class)
-              .handledBy(AdminRoutes::ledger),
+          route(AdminOperations.LEDGER, (admin, it) -> admin.ledger(it.current())),
           route(AdminOperations.ROTATE_KEY, (admin, _) -> admin.rotateKey()),
           route(AdminOperations.SCRUB, (admin, _) -> admin.scrub()),
           route(
@@ -59,8 +49,4 @@ final class AdminRoutes {
               }));
 
   private AdminRoutes() {}
-
-  private static void ledger(Admin admin, Exchange exchange, Map<String, String> path) {
-    Json.respond(exchange, ClusterJson.of(admin.ledger(exchange.query().flag("current"))));
-  }
 }

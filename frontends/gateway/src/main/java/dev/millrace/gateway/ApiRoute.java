@@ -3,7 +3,6 @@ package dev.millrace.gateway;
 import dev.millrace.client.access.Permission;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.http.Route;
-import java.util.Optional;
 
 /// An HTTP API route, together with its required permission and the declaration from which its
 /// OpenAPI description is built. A route is either generated from an `Operation`, which declares an
@@ -14,11 +13,6 @@ public sealed interface ApiRoute {
   Route route();
 
   Permission permission();
-
-  /// Returns the operation that this route serves, or empty for a custom route.
-  default Optional<Operation<?, ?>> operation() {
-    return this instanceof OfOperation it ? Optional.of(it.declared()) : Optional.empty();
-  }
 
   /// A route that is generated from an `Operation`.
   record OfOperation(Route route, Operation<?, ?> declared) implements ApiRoute {

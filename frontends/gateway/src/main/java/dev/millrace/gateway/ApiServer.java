@@ -8,7 +8,6 @@ import dev.millrace.client.Access;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.api.JobJson;
-import dev.millrace.client.operation.Operations;
 import dev.millrace.http.Hosts;
 import dev.millrace.http.HttpConfig;
 import dev.millrace.http.HttpServer;
@@ -80,7 +79,7 @@ public final class ApiServer implements AutoCloseable {
     var health = new HealthRoutes(notReadyReason, metrics, () -> started.join().connections());
     table.add(ANYONE, HealthRoutes.PROBES, _ -> health);
     table.add(ADMINISTRATOR, HealthRoutes.ROUTES, _ -> health);
-    Operations.all().forEach(operation -> table.add(operation));
+    access.operations().forEach(operation -> table.add(operation));
     table.addDescription();
     List<ApiRoute> routes = table.routes();
     List<Route> served =

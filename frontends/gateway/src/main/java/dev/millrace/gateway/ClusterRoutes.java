@@ -8,16 +8,13 @@ import dev.millrace.client.api.AdminOperations;
 import dev.millrace.client.api.AdminOperations.ClientKeys;
 import dev.millrace.client.api.AdminOperations.IssuedToken;
 import dev.millrace.client.api.AdminOperations.ListedKey;
+import dev.millrace.client.api.AdminOperations.ListedMonitor;
+import dev.millrace.client.api.AdminOperations.Monitors;
 import dev.millrace.client.api.AdminOperations.Tokens;
 import dev.millrace.client.api.AdminOperations.Upgraded;
-import dev.millrace.client.api.ClusterJson;
+import dev.millrace.client.api.ClusterView;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ListJson;
-import dev.millrace.client.api.MonitorJson;
-import dev.millrace.client.operation.Operation;
-import dev.millrace.gateway.RouteSchema.Body;
-import dev.millrace.gateway.RouteSchema.ResponseSchema;
-import dev.millrace.gateway.schema.ClusterSchemas;
 import dev.millrace.gateway.schema.FileSchemas;
 import dev.millrace.http.Exchange;
 import dev.millrace.model.StoragePolicy;
@@ -30,24 +27,17 @@ import java.util.Set;
 final class ClusterRoutes {
   static final List<GroupRoute<ClusterAdmin>> ROUTES =
       List.of(
-          RouteSchema.of(
-                  "get-cluster", "GET /cluster", "Shows the nodes, the masters and the problems")
-              .responds(
-                  ResponseSchema.of(
-                      200,
-                      "The cluster state, or {} on a standalone node",
-                      Body.json(ClusterSchemas.Status.class),
-                      Body.json(Operation.None.class)))
-              .handledBy(ClusterRoutes::status),
+          route(AdminOperations.STATUS, (cluster, _) -> ClusterView.of(cluster.status())),
           RouteSchema.of(
                   "set-policy", "PUT /cluster/policies/{bucket}", "Sets a bucket's storage policy")
-              .takes(ClusterSchemas.NewPolicy.class)
+              .takes(FileSchemas.NewPolicy.class)
               .responds(FileSchemas.Bucket.class)
               .handledBy(ClusterRoutes::setPolicy),
           route(AdminOperations.BALANCERS, (cluster, _) -> cluster.balancers()),
-          RouteSchema.of("list-monitors", "GET /cluster/monitors", "Lists the monitors")
-              .responds(ClusterSchemas.Monitors.class)
-              .handledBy(ClusterRoutes::monitors),
+          route(
+              AdminOperations.LIST_MONITORS,
+              (cluster, _) ->
+                  new Monitors(cluster.monitors().stream().map(ListedMonitor::of).toList())),
           route(
               AdminOperations.FINISH_UPGRADE,
               (cluster, _) -> new Upgraded(cluster.finishUpgrade())),
@@ -81,10 +71,6 @@ final class ClusterRoutes {
 
   private ClusterRoutes() {}
 
-  private static void status(ClusterAdmin cluster, Exchange exchange, Map<String, String> path) {
-    Json.respond(exchange, cluster.status().map(ClusterJson::of).orElseGet(JsonObject::new));
-  }
-
   private static void setPolicy(ClusterAdmin cluster, Exchange exchange, Map<String, String> path) {
     JsonObject body = Json.read(exchange, Json.REQUEST_BYTES).allow(Set.of("policy", "fullWrites"));
     Json.respond(
@@ -94,10 +80,5 @@ final class ClusterRoutes {
                 BucketRoutes.bucket(path),
                 body.parsed("policy", StoragePolicy::parse),
                 body.flag("fullWrites"))));
-  }
-
-  private static void monitors(ClusterAdmin cluster, Exchange exchange, Map<String, String> path) {
-    Json.respond(
-        exchange, new JsonObject().withObjects("monitors", cluster.monitors(), MonitorJson::of));
   }
 }

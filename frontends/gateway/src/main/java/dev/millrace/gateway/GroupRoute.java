@@ -23,9 +23,8 @@ sealed interface GroupRoute<G> permits CustomRoute, OperationRoute {
 
   /// Returns routes that use the same `group` instance for every request, and leave it to their
   /// router to authenticate the caller.
-  static <G> List<Route> boundTo(G group, List<? extends GroupRoute<G>> routes) {
-    return routes.stream()
-        .map(it -> it.toRoute(Permission.ADMINISTRATOR, _ -> group).route())
-        .toList();
+  static <G> List<Route> boundTo(
+      G group, Permission permission, List<? extends GroupRoute<G>> routes) {
+    return routes.stream().map(it -> it.toRoute(permission, _ -> group).route()).toList();
   }
 }

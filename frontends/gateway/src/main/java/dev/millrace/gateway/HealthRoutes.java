@@ -1,8 +1,11 @@
 package dev.millrace.gateway;
 
+import static dev.millrace.gateway.OperationRoute.route;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.client.api.AdminOperations;
+import dev.millrace.client.api.AdminOperations.Sessions;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.gateway.RouteSchema.Body;
 import dev.millrace.gateway.RouteSchema.ResponseSchema;
@@ -34,11 +37,11 @@ final class HealthRoutes {
               .responds(AdminSchemas.Probe.class)
               .handledBy(HealthRoutes::ready));
 
-  static final List<CustomRoute<HealthRoutes>> ROUTES =
+  static final List<GroupRoute<HealthRoutes>> ROUTES =
       List.of(
-          RouteSchema.of("count-sessions", "GET /sessions", "Counts the other connections")
-              .responds(AdminSchemas.Sessions.class)
-              .handledBy(HealthRoutes::sessions),
+          route(
+              AdminOperations.COUNT_SESSIONS,
+              (health, _) -> new Sessions(health.connections.getAsInt() - 1)),
           RouteSchema.at("metrics", "GET", "/metrics", "Shows the metrics")
               .responds(
                   ResponseSchema.of(
@@ -71,10 +74,5 @@ final class HealthRoutes {
 
   private void metrics(Exchange exchange, Map<String, String> path) {
     exchange.respond(Response.of(200, PROMETHEUS_TEXT, metrics.scrape().getBytes(UTF_8)));
-  }
-
-  /// Reports the number of open connections, excluding the caller's.
-  private void sessions(Exchange exchange, Map<String, String> path) {
-    Json.respond(exchange, new JsonObject().with("sessions", connections.getAsInt() - 1L));
   }
 }

@@ -1,5 +1,8 @@
 package dev.millrace.gateway;
 
+import static dev.millrace.client.access.Permission.SIGNED_IN;
+import static dev.millrace.gateway.OperationRoute.route;
+
 import dev.millrace.base.Digests;
 import dev.millrace.base.ReadScope;
 import dev.millrace.base.Text;
@@ -10,9 +13,11 @@ import dev.millrace.client.PrimaryJobs;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.ExplanationJson;
 import dev.millrace.client.api.JobJson;
+import dev.millrace.client.api.JobOperations;
+import dev.millrace.client.api.JobOperations.Attempts;
+import dev.millrace.client.api.JobOperations.Capacity;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.TaskJson;
-import dev.millrace.client.api.WorkJson;
 import dev.millrace.gateway.RouteSchema.Body;
 import dev.millrace.gateway.RouteSchema.ResponseSchema;
 import dev.millrace.gateway.schema.JobSchemas;
@@ -20,7 +25,6 @@ import dev.millrace.http.Exchange;
 import dev.millrace.http.Query;
 import dev.millrace.http.Route;
 import dev.millrace.model.InstructionInfo;
-import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
@@ -43,10 +47,10 @@ final class JobRoutes {
   private static final long PROGRESS_BATCH_MILLIS = 200;
 
   private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
-  private static final String OWNER_DESCRIPTION = "Only the jobs of the account with this id";
+
   private static final String JOB = ApiNames.ROOT + "/jobs/{job}";
 
-  static final List<CustomRoute<JobRoutes>> ROUTES =
+  static final List<GroupRoute<JobRoutes>> ROUTES =
       List.of(
           RouteSchema.of("submit-job", "POST /jobs", "Starts a job")
               .header(
@@ -57,17 +61,14 @@ final class JobRoutes {
               .responds(JobSchemas.Progress.class)
               .handledBy(JobRoutes::submit),
           RouteSchema.of("list-jobs", "GET /jobs", "Lists the jobs, newest first")
-              .query("owner", String.class, OWNER_DESCRIPTION)
+              .query("owner", String.class, "Only the jobs of the account with this id")
               .query("unfinished", boolean.class, "Lists only unfinished jobs")
               .query("run", String.class, "Lists only the steps of this workflow run")
               .query("limit", int.class, "The maximum number of jobs per page")
               .query("before", String.class, "The last job on the previous page")
               .responds(JobSchemas.JobList.class)
               .handledBy(JobRoutes::list),
-          RouteSchema.of("count-jobs", "GET /jobs/counts", "Counts the jobs in each state")
-              .query("owner", String.class, OWNER_DESCRIPTION)
-              .responds(JobCounts.class)
-              .handledBy(JobRoutes::count),
+          route(JobOperations.COUNT, (routes, it) -> routes.jobs.count(it.owner())),
           RouteSchema.of("get-job", "GET /jobs/{job}", "Shows the progress of a job")
               .query("revision", long.class, "The last revision that the caller has seen")
               .query("wait", long.class, "Milliseconds to wait for a newer revision")
@@ -94,11 +95,9 @@ final class JobRoutes {
               .query("from", int.class, "How many inputs to skip")
               .responds(JobSchemas.Origin.class)
               .handledBy(JobRoutes::explain),
-          RouteSchema.of(
-                  "list-job-attempts", "GET /jobs/{job}/pieces", "Lists one page of attempts")
-              .query("from", int.class, "The value of next from the previous page")
-              .responds(JobSchemas.Attempts.class)
-              .handledBy(JobRoutes::pieces),
+          route(
+              JobOperations.LIST_ATTEMPTS,
+              (routes, it) -> Attempts.of(routes.jobs.pieces(it.job(), it.from()))),
           RouteSchema.of(
                   "list-running-tasks",
                   "GET /jobs/{job}/tasks",
@@ -117,9 +116,7 @@ final class JobRoutes {
           RouteSchema.of("cancel-job", "DELETE /jobs/{job}", "Cancels a job")
               .responds(JobSchemas.Progress.class)
               .handledBy(JobRoutes::cancel),
-          RouteSchema.of("get-capacity", "GET /capacity", "Lists the workers' cores and memory")
-              .responds(JobSchemas.Capacity.class)
-              .handledBy(JobRoutes::capacity),
+          route(JobOperations.CAPACITY, (routes, _) -> new Capacity(routes.jobs.capacity())),
           RouteSchema.of("list-instructions", "GET /instructions", "Lists the instructions")
               .query("name", String.class, "Only this instruction")
               .responds(JobSchemas.Instructions.class)
@@ -152,7 +149,7 @@ final class JobRoutes {
   static List<Route> ofPrimary(PrimaryJobs primary) {
     JobRoutes sharedRoutes =
         new JobRoutes(primary, JobJson::request, new LargeRequests(), (_, _) -> primary);
-    List<Route> routes = new ArrayList<>(GroupRoute.boundTo(sharedRoutes, ROUTES));
+    List<Route> routes = new ArrayList<>(GroupRoute.boundTo(sharedRoutes, SIGNED_IN, ROUTES));
     // Submits a job under the id in the path. `ReadScope` lets the request's catalog queries share
     // one check that the local replica is up to date.
     routes.add(
@@ -227,10 +224,6 @@ final class JobRoutes {
         limit -> jobs.list(filter, query.optional("before").map(JobId::parse), limit),
         () -> jobs.stream(filter),
         JobJson::of);
-  }
-
-  private void count(Exchange exchange, Map<String, String> path) {
-    Json.respond(exchange, JobJson.of(jobs.count(exchange.query().optional("owner"))));
   }
 
   /// Responds with a job's progress. With `wait`, this is a long poll that responds once the job's
@@ -314,11 +307,6 @@ final class JobRoutes {
     Json.respond(exchange, ExplanationJson.of(jobs.explain(job(path), (int) from, (int) inputs)));
   }
 
-  private void pieces(Exchange exchange, Map<String, String> path) {
-    long from = exchange.query().number("from", 0, Integer.MAX_VALUE).orElse(0L);
-    Json.respond(exchange, WorkJson.of(jobs.pieces(job(path), (int) from)));
-  }
-
   private void running(Exchange exchange, Map<String, String> path) {
     Query query = exchange.query();
     var logs =
@@ -335,19 +323,6 @@ final class JobRoutes {
 
   private void cancel(Exchange exchange, Map<String, String> path) {
     Json.respond(exchange, JobJson.of(jobs.cancel(job(path))));
-  }
-
-  private void capacity(Exchange exchange, Map<String, String> path) {
-    Json.respond(
-        exchange,
-        new JsonObject()
-            .withObjects(
-                "workers",
-                jobs.capacity(),
-                worker ->
-                    new JsonObject()
-                        .with("memoryBytes", worker.memoryBytes())
-                        .with("milliCores", worker.milliCores())));
   }
 
   private void instructions(Exchange exchange, Map<String, String> path) {

@@ -1,5 +1,7 @@
 package dev.millrace.gateway;
 
+import static dev.millrace.client.access.Permission.ADMINISTRATOR;
+
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin;
@@ -34,13 +36,14 @@ public final class PeerApi implements HttpHandler {
   /// @param localAdmin administers only this node
   public PeerApi(Admin localAdmin) {
     this.localAdmin = localAdmin;
-    this.ownRoutes = router(GroupRoute.boundTo(localAdmin, AdminRoutes.ROUTES));
+    this.ownRoutes = router(GroupRoute.boundTo(localAdmin, ADMINISTRATOR, AdminRoutes.ROUTES));
   }
 
   /// Starts serving the leader's routes, until [#stopLeaderRoutes] is called.
   public void startLeaderRoutes(ClusterAdmin cluster) {
-    List<Route> routes = new ArrayList<>(GroupRoute.boundTo(cluster, ClusterRoutes.ROUTES));
-    routes.addAll(GroupRoute.boundTo(localAdmin, AdminRoutes.ROUTES));
+    List<Route> routes =
+        new ArrayList<>(GroupRoute.boundTo(cluster, ADMINISTRATOR, ClusterRoutes.ROUTES));
+    routes.addAll(GroupRoute.boundTo(localAdmin, ADMINISTRATOR, AdminRoutes.ROUTES));
     leaderRoutes = router(routes);
   }
 

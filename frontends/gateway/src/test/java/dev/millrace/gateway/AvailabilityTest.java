@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.cluster.Redundancy;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +13,7 @@ final class AvailabilityTest {
   private static final DiskInfo ABSENT = DiskInfo.absentAt("absent");
 
   private static Availability of(long lostVersions, DiskInfo... disks) {
-    var idle = new Redundancy.Repairing(0, 0, 0, Duration.ZERO);
+    var idle = new Redundancy.Repairing(0, 0, 0, 0);
     return Availability.ofStandaloneNode(
         List.of(disks), new Redundancy(9, lostVersions, 0, 0, false, 1, idle));
   }

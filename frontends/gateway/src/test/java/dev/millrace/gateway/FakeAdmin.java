@@ -17,7 +17,6 @@ import dev.millrace.model.ScrubSummary;
 import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,7 +66,7 @@ final class FakeAdmin implements Admin {
   public LedgerReport ledger(boolean current) {
     failIfTold();
     return new LedgerReport(
-        new Redundancy(9, 1, 0, 0, !current, 1, new Redundancy.Repairing(0, 0, 0, Duration.ZERO)),
+        new Redundancy(9, 1, 0, 0, !current, 1, new Redundancy.Repairing(0, 0, 0, 0)),
         List.of(new Problem("a version is lost", "store it again", false)));
   }
 

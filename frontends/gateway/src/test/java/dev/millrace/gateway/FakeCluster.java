@@ -87,7 +87,7 @@ final class FakeCluster implements ClusterAdmin {
         new ClusterStatus(
             List.of(node),
             List.of(new MasterStatus(master, true, true, 0)),
-            new Redundancy(9, 0, 1, 2, false, 3, new Redundancy.Repairing(1, 2, 3, Duration.ZERO)),
+            new Redundancy(9, 0, 1, 2, false, 3, new Redundancy.Repairing(1, 2, 3, 0)),
             List.of(new Problem("one master", "add two", true))));
   }
 

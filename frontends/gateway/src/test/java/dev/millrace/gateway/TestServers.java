@@ -6,7 +6,6 @@ import dev.millrace.client.Access;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.api.BearerToken;
-import dev.millrace.client.operation.Operations;
 import dev.millrace.http.HttpLimits;
 import dev.millrace.http.Route;
 import java.nio.file.Path;
@@ -28,12 +27,10 @@ final class TestServers {
         "127.0.0.1", 0, socket, () -> token, hosts, limits, Site.STANDARD, Optional.empty());
   }
 
-  /// Returns the routes that the gateway handles without `Millrace.call`.
+  /// Returns the routes that the gateway handles without `Millrace.call`, which are all routes of a
+  /// server from [#start].
   static List<Route> customRoutes(ApiServer server) {
-    return server.table().stream()
-        .filter(it -> it.operation().filter(Operations.all()::contains).isEmpty())
-        .map(ApiRoute::route)
-        .toList();
+    return server.table().stream().map(ApiRoute::route).toList();
   }
 
   /// Serves a backend that has no accounts, so that only the home's token is admitted.

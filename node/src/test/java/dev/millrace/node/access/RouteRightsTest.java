@@ -15,7 +15,6 @@ import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.OfUser;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.Operation;
-import dev.millrace.client.operation.Operations;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.client.operation.RuleOperations;
 import dev.millrace.client.operation.RuleOperations.RuleDefinition;
@@ -461,8 +460,6 @@ final class RouteRightsTest {
     assertThat(routes(Permission.SIGNED_IN))
         .map(RouteRightsTest::route)
         .containsExactlyInAnyOrderElementsOf(expected);
-    assertThat(lab.server().table().stream().flatMap(it -> it.operation().stream()).toList())
-        .containsSequence(Operations.all());
   }
 
   @Test

@@ -40,7 +40,6 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,13 +132,7 @@ final class ClusterCommandsTest {
     duties.problems.removeLast();
     duties.ledger =
         new Redundancy(
-            41_201,
-            0,
-            17,
-            18,
-            false,
-            5,
-            new Redundancy.Repairing(3, 9, 1 << 30, Duration.ofSeconds(40)));
+            41_201, 0, 17, 18, false, 5, new Redundancy.Repairing(3, 9, 1 << 30, 40_000));
 
     assertThat(run(1, "health --json"))
         .containsIgnoringWhitespaces("\"at_risk\":17,\"below_target\":18,\"counting\":false");

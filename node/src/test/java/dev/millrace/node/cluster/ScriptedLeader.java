@@ -45,7 +45,7 @@ final class ScriptedLeader implements MemberRegistry, Voters, RedundancyControl 
   final List<Problem> problems = new CopyOnWriteArrayList<>();
   final Map<NodeId, Integer> formats = new ConcurrentHashMap<>();
   volatile Redundancy ledger =
-      new Redundancy(7, 0, 0, 0, false, 1, new Redundancy.Repairing(0, 0, 0, Duration.ZERO));
+      new Redundancy(7, 0, 0, 0, false, 1, new Redundancy.Repairing(0, 0, 0, 0));
   volatile Runnable duringRemoval = () -> {};
 
   volatile ClientUsage clients = ClientUsage.NONE;

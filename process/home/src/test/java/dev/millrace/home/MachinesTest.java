@@ -60,7 +60,7 @@ final class MachinesTest {
                 one -> new NodeStatus(one, 0, "", 0, contact, NodeUsage.UNKNOWN, Equipment.UNKNOWN))
             .toList(),
         List.of(),
-        new Redundancy(0, 0, 0, 0, false, 0, new Redundancy.Repairing(0, 0, 0, Duration.ZERO)),
+        new Redundancy(0, 0, 0, 0, false, 0, new Redundancy.Repairing(0, 0, 0, 0)),
         List.of());
   }
 

@@ -400,6 +400,11 @@ public final class FrontendService implements Access, AutoCloseable {
   }
 
   @Override
+  public List<Operation<?, ?>> operations() {
+    return handlers.operations();
+  }
+
+  @Override
   public PublicLinks links() {
     return publicLinks;
   }

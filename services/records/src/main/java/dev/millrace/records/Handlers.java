@@ -16,6 +16,8 @@ import dev.millrace.client.operation.TrashOperations;
 import dev.millrace.client.operation.UploadOperations;
 import dev.millrace.client.operation.UseOperations;
 import dev.millrace.client.operation.WatcherOperations;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -56,14 +58,14 @@ public final class Handlers {
           TrashOperations.NOTE_DELETION,
           TrashOperations.RESUME_LINKS);
 
-  private final Map<String, BiFunction<Caller, Record, Record>> handlers =
+  private final Map<Operation<?, ?>, BiFunction<Caller, Record, Record>> handlers =
       new ConcurrentHashMap<>();
 
   public <Q extends Record, A extends Record> void add(
       Operation<Q, A> operation, BiFunction<Caller, Q, A> handler) {
     var before =
         handlers.put(
-            operation.name(),
+            operation,
             (caller, request) -> handler.apply(caller, operation.request().cast(request)));
     Check.that(before == null, "two handlers of %s", operation.name());
   }
@@ -79,13 +81,23 @@ public final class Handlers {
         });
   }
 
+  /// Returns the operations that have a handler, sorted by path. `{` sorts after all letters, so a
+  /// router tries a fixed segment before a placeholder.
+  public List<Operation<?, ?>> operations() {
+    return handlers.keySet().stream()
+        .sorted(
+            Comparator.<Operation<?, ?>, String>comparing(Operation::path)
+                .thenComparing(Operation::method))
+        .toList();
+  }
+
   public <Q extends Record, A extends Record> A call(
       Caller caller, Operation<Q, A> operation, Q request) {
     operation.permission().check(caller, operation.name());
     if (!ALLOWED_FOR_RESTRICTED_TOKENS.contains(operation)) {
       caller.requireUnlimited(operation.name());
     }
-    var handler = Objects.requireNonNull(handlers.get(operation.name()), operation.name());
+    var handler = Objects.requireNonNull(handlers.get(operation), operation.name());
     return operation.answer().cast(handler.apply(caller, request));
   }
 }

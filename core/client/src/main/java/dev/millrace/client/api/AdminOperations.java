@@ -20,6 +20,9 @@ import dev.millrace.model.cluster.BalancerStatus;
 import dev.millrace.model.cluster.ClientKey;
 import dev.millrace.model.cluster.ClientRight;
 import dev.millrace.model.cluster.IssuedKey;
+import dev.millrace.model.cluster.LedgerReport;
+import dev.millrace.model.cluster.MonitorStatus;
+import dev.millrace.model.cluster.ProcessTable;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.TokenInfo;
 import java.util.HexFormat;
@@ -117,6 +120,32 @@ public final class AdminOperations {
     }
   }
 
+  /// A request for the counts of file versions that lack copies.
+  ///
+  /// @param current whether to check the disks first, and wait for the count to finish
+  public record OfLedger(boolean current) {}
+
+  public record Monitors(List<ListedMonitor> monitors) {}
+
+  /// A [MonitorStatus], with the fields of its process table at the top level.
+  public record ListedMonitor(
+      String machine,
+      String host,
+      MonitorStatus.State state,
+      long pid,
+      List<ProcessTable.Entry> nodes) {
+    public static ListedMonitor of(MonitorStatus it) {
+      return new ListedMonitor(
+          it.machine(), it.host(), it.state(), it.table().pid(), it.table().processes());
+    }
+
+    public MonitorStatus toStatus() {
+      return new MonitorStatus(machine, host, state, new ProcessTable(pid, nodes));
+    }
+  }
+
+  public record Sessions(int sessions) {}
+
   public static final Operation<None, Nodes> LIST_NODES =
       declare(
           "list-nodes",
@@ -141,6 +170,20 @@ public final class AdminOperations {
           NoContent.class,
           "Removes a missing disk from the node that handles the request");
 
+  public static final Operation<OfLedger, LedgerReport> LEDGER =
+      declare(
+          "ledger",
+          "GET /ledger",
+          OfLedger.class,
+          LedgerReport.class,
+          "Counts file versions by redundancy state. With current, it checks the disks first, and waits for the count to finish");
+  public static final Operation<None, Sessions> COUNT_SESSIONS =
+      declare(
+          "count-sessions",
+          "GET /sessions",
+          None.class,
+          Sessions.class,
+          "Counts the other connections");
   public static final Operation<None, KeyRotation> ROTATE_KEY =
       declare(
           "rotate-key",
@@ -181,6 +224,20 @@ public final class AdminOperations {
           AcceptedLevel.class,
           "Accepts a lower sandbox level on the node that handles the request");
 
+  public static final Operation<None, ClusterView> STATUS =
+      declare(
+          "get-cluster",
+          "GET /cluster",
+          None.class,
+          ClusterView.class,
+          "Shows the nodes, the masters and the problems, or {} on a standalone node");
+  public static final Operation<None, Monitors> LIST_MONITORS =
+      declare(
+          "list-monitors",
+          "GET /cluster/monitors",
+          None.class,
+          Monitors.class,
+          "Lists the monitors");
   public static final Operation<None, BalancerStatus> BALANCERS =
       declare(
           "get-balancers",

@@ -3,7 +3,6 @@ package dev.millrace.client.api;
 /// The paths and header names that client and server share.
 public final class ApiNames {
   public static final String ROOT = "/api/v1";
-  public static final String CLUSTER = ROOT + "/cluster";
 
   /// The header that carries a version's metadata, as a Base64-encoded JSON object of strings.
   public static final String METADATA = "x-millrace-metadata";

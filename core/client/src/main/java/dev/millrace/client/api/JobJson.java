@@ -10,7 +10,6 @@ import dev.millrace.client.Jobs.Orphans;
 import dev.millrace.client.Jobs.PrefixInput;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InstructionInfo;
-import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
@@ -264,24 +263,6 @@ public final class JobJson {
                 json.optionalNumber("remainingMostMillis").orElse(millis)));
   }
 
-  public static JsonObject of(JobCounts counts) {
-    return new JsonObject()
-        .with("accepted", counts.accepted())
-        .with("running", counts.running())
-        .with("succeeded", counts.succeeded())
-        .with("failed", counts.failed())
-        .with("cancelled", counts.cancelled());
-  }
-
-  public static JobCounts counts(JsonObject json) {
-    return new JobCounts(
-        json.number("accepted"),
-        json.number("running"),
-        json.number("succeeded"),
-        json.number("failed"),
-        json.number("cancelled"));
-  }
-
   /// Encodes the description of an *instruction*: a built-in or plug-in program, such as `grep`.
   public static JsonObject of(InstructionInfo info) {
     return new JsonObject()
@@ -344,7 +325,7 @@ public final class JobJson {
     return new JobInfo(
         json.parsed("id", JobId::parse),
         spec,
-        json.parsed("state", name -> parseEnum("job state", name, JobState.values())),
+        json.parsed("state", name -> ProgramJson.parseEnum(JobState.values(), "job state", name)),
         json.number("createdMillis"),
         json.number("endedMillis"),
         json.optionalParsed("output", VersionId::parse),
@@ -365,17 +346,5 @@ public final class JobJson {
         job.has("stepResult")
             ? Optional.of(StepJson.result(job.object("stepResult")))
             : Optional.empty());
-  }
-
-  /// Parses the name of an enum constant that a node has sent.
-  static <E extends Enum<E>> E parseEnum(String what, String name, E[] constants) {
-    for (E constant : constants) {
-      if (constant.name().equals(name)) {
-        return constant;
-      }
-    }
-    throw MillraceException.invalid(
-        "%s '%s': unknown: use the same Millrace version for the client and the node"
-            .formatted(what, Text.printable(name)));
   }
 }

@@ -131,7 +131,5 @@ public final class AccessKeyOperations {
           None.class,
           "Revokes an access key");
 
-  static final List<Operation<?, ?>> ALL = List.of(LIST, LIST_ALL, CREATE, CREATE_CHOSEN, REVOKE);
-
   private AccessKeyOperations() {}
 }

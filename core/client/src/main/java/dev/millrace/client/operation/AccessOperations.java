@@ -203,8 +203,5 @@ public final class AccessOperations {
           EndedCredentials.class,
           "Rotates the master key, and revokes all sessions, tokens, access keys and links");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(LIST, LIST_PUBLIC, END, WITHHELD, WITHHOLD, END_CREDENTIALS);
-
   private AccessOperations() {}
 }

@@ -363,32 +363,5 @@ public final class AccountOperations {
           Group.class,
           "Revokes permissions from a group");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(
-          SETUP,
-          SETUP_CODE,
-          FIRST_RUN,
-          SIGN_IN,
-          SIGN_OUT,
-          ME,
-          CHANGE_PASSWORD,
-          LIST_CREDENTIALS,
-          CREATE_TOKEN,
-          REVOKE_CREDENTIAL,
-          LIST_USERS,
-          ADD_USER,
-          CHANGE_USER,
-          SET_PASSWORD,
-          REMOVE_USER,
-          GRANT,
-          REVOKE,
-          LIST_GROUPS,
-          ADD_GROUP,
-          REMOVE_GROUP,
-          ADD_MEMBER,
-          REMOVE_MEMBER,
-          GRANT_GROUP,
-          REVOKE_GROUP);
-
   private AccountOperations() {}
 }

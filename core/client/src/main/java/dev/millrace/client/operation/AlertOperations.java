@@ -1,7 +1,6 @@
 package dev.millrace.client.operation;
 
 import dev.millrace.client.access.Permission;
-import java.util.List;
 import java.util.Optional;
 
 /// Operations that show and change where alerts are sent. [EventOperations#TEST_ALERTS] sends a
@@ -52,8 +51,6 @@ public final class AlertOperations {
           Operation.None.class,
           AlertSettings.class,
           "Goes back to the alert destinations in millrace.toml");
-
-  static final List<Operation<?, ?>> ALL = List.of(GET_SETTINGS, CHANGE_SETTINGS, RESET_SETTINGS);
 
   private AlertOperations() {}
 }

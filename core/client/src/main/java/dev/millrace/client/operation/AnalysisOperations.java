@@ -190,15 +190,5 @@ public final class AnalysisOperations {
           None.class,
           "Removes a template");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(
-          START_ANALYSIS,
-          FIND_RECORDINGS,
-          LIST_ANALYSES,
-          DELETE_ANALYSIS,
-          LIST_TEMPLATES,
-          ADD_TEMPLATE,
-          REMOVE_TEMPLATE);
-
   private AnalysisOperations() {}
 }

@@ -139,7 +139,5 @@ public final class AttentionOperations {
           Finding.class,
           "Returns a job's analysis and who has seen it");
 
-  static final List<Operation<?, ?>> ALL = List.of(LIST, MARK_SEEN, GET_FINDING);
-
   private AttentionOperations() {}
 }

@@ -149,10 +149,6 @@ public final class AuditOperations {
           Pruned.class,
           "Sets the audit log's retention period and deletes older entries");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(
-          READ_AUDIT, PRUNE_AUDIT, VERIFY_AUDIT, GET_AUDIT_RULE, SET_AUDIT_RULE, EXPORT_RECORDS);
-
   private AuditOperations() {}
 
   /// Returns the entries of all pages. The first page is read immediately, and the others when they

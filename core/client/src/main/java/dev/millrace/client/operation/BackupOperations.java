@@ -395,21 +395,5 @@ public final class BackupOperations {
           BackupReport.class,
           "Confirms a restore and resumes the paused store");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(
-          STATUS,
-          ADD_TARGET,
-          REMOVE_TARGET,
-          REMOVE_DISK,
-          REPLACE_KEY,
-          SEALED_TARGET,
-          SNAPSHOTS,
-          SCHEDULE,
-          OPT_OUT,
-          START,
-          TASK,
-          CANCEL,
-          RESUME);
-
   private BackupOperations() {}
 }

@@ -135,7 +135,5 @@ public final class CohortOperations {
           RecordingSummaries.class,
           "Returns summary statistics for analyses and flags those that need review");
 
-  static final List<Operation<?, ?>> ALL = List.of(SUMMARISE_ANALYSES);
-
   private CohortOperations() {}
 }

@@ -54,7 +54,5 @@ public final class DutyOperations {
           DutyList.class,
           "Lists the background tasks on all nodes, with their last success and failures");
 
-  static final List<Operation<?, ?>> ALL = List.of(LIST_DUTIES);
-
   private DutyOperations() {}
 }

@@ -158,7 +158,5 @@ public final class EraseOperations {
           None.class,
           "Records which table supplied a job's rows, so that erasing the table also finds the results");
 
-  static final List<Operation<?, ?>> ALL = List.of(ERASE, NOTE_ROWS);
-
   private EraseOperations() {}
 }

@@ -102,8 +102,5 @@ public final class EventOperations {
           AlertOutcomes.class,
           "Sends a test alert through every alert channel");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(SET_TARGET, LIST_TARGETS, TEST_TARGET, ACKNOWLEDGE_LOSS, REMOVE_TARGET, TEST_ALERTS);
-
   private EventOperations() {}
 }

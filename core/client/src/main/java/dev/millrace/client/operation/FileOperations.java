@@ -73,7 +73,5 @@ public final class FileOperations {
           Versions.class,
           "Returns which of the given versions are known to be unreadable. Requires read permission");
 
-  static final List<Operation<?, ?>> ALL = List.of(COPIES, LOST);
-
   private FileOperations() {}
 }

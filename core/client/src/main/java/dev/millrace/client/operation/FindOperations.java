@@ -115,7 +115,5 @@ public final class FindOperations {
           Found.class,
           "Searches by name for files and folders that the caller can read");
 
-  static final List<Operation<?, ?>> ALL = List.of(FIND);
-
   private FindOperations() {}
 }

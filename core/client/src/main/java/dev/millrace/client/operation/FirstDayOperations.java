@@ -3,7 +3,6 @@ package dev.millrace.client.operation;
 import static dev.millrace.client.access.Permission.ADMINISTRATOR;
 
 import dev.millrace.client.operation.Operation.None;
-import java.util.List;
 import java.util.Optional;
 
 /// Operations behind the setup checklist for a new administrator, which asks them to back up the
@@ -47,8 +46,6 @@ public final class FirstDayOperations {
           KeySaved.class,
           None.class,
           "Confirms that the master key has been backed up");
-
-  static final List<Operation<?, ?>> ALL = List.of(STATE, CONFIRM);
 
   private FirstDayOperations() {}
 }

@@ -2,7 +2,6 @@ package dev.millrace.client.operation;
 
 import dev.millrace.client.access.Permission;
 import dev.millrace.client.operation.Operation.None;
-import java.util.List;
 import java.util.Optional;
 
 /// Health summaries that any signed-in user may read.
@@ -72,8 +71,6 @@ public final class HealthOperations {
           None.class,
           LastBackup.class,
           "Reports when the store was last backed up, and whether its files are protected");
-
-  static final List<Operation<?, ?>> ALL = List.of(HEALTH, LAST_BACKUP);
 
   private HealthOperations() {}
 }

@@ -145,8 +145,6 @@ public final class HistoryOperations {
           Authors.class,
           "Reports who created the given versions or delete markers");
 
-  static final List<Operation<?, ?>> ALL = List.of(MOVED_KEYS, PAST, FORECAST, AUTHORS);
-
   private HistoryOperations() {}
 
   /// Returns the entries of a request. Fails with TOO_LARGE for more than [#BATCH].

@@ -182,8 +182,5 @@ public final class ImportOperations {
           SettingDifferences.class,
           "Imports a bucket's settings, except those that have been changed in Millrace");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(PREPARE, MARK, BEGIN, HISTORY, ADD_MARKER, PROMOTE, SET_DETAILS, SET_SETTINGS);
-
   private ImportOperations() {}
 }

@@ -263,19 +263,5 @@ public final class LinkOperations {
           Colleagues.class,
           "Lists the accounts that the caller can share a file or folder with");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(
-          CREATE_LINK,
-          CREATE_BUNDLE_LINK,
-          LIST_LINKS,
-          GET_LINK,
-          CHANGE_LINK,
-          RESUME_LINK,
-          REVOKE_LINK,
-          CREATE_UPLOAD_LINK,
-          SHARE_WITH,
-          LIST_RECEIVED,
-          LIST_COLLEAGUES);
-
   private LinkOperations() {}
 }

@@ -159,8 +159,5 @@ public final class MinioUserOperations {
           None.class,
           "Detaches a policy from an account or group");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(POLICY, GROUP, USER, SERVICE_ACCOUNT, LIST_KEYS, NAMES, ADD_USER, ADD_KEY, DETACH);
-
   private MinioUserOperations() {}
 }

@@ -244,8 +244,5 @@ public final class MoveOperations {
           None.class,
           "Records that an uploaded version is a copy of another, so that erasing the original also finds it");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(MOVE, PLAN, START, ADVANCE, NOTE_RENAME, NOTE_COPY);
-
   private MoveOperations() {}
 }

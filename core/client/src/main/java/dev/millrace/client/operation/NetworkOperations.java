@@ -72,8 +72,5 @@ public final class NetworkOperations {
           NetworkAccess.class,
           "Lets other computers connect to a standalone node over HTTPS, or stops them");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(MEASURE_LINE, LIST_GATEWAYS, GET_ACCESS, SET_ACCESS);
-
   private NetworkOperations() {}
 }

@@ -91,7 +91,5 @@ public final class PolicyOperations {
           BucketDialect.class,
           "Sets whether a bucket's policy and ACLs follow AWS or MinIO semantics");
 
-  static final List<Operation<?, ?>> ALL = List.of(LIST, SET, REMOVE, ATTACH, DIALECT, SET_DIALECT);
-
   private PolicyOperations() {}
 }

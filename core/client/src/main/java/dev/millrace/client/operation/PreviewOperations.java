@@ -104,8 +104,5 @@ public final class PreviewOperations {
           EarlierOutputs.class,
           "Lists the earlier results that a job with one output for each input would replace or delete");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(CUTOFF, CHANGED, FORECAST, RESULTS, EARLIER_OUTPUTS);
-
   private PreviewOperations() {}
 }

@@ -146,15 +146,5 @@ public final class QuotaOperations {
           None.class,
           "Cancels a job, and discards any output that it keeps for a retry");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(
-          LIST_USAGE,
-          GET_BUCKET,
-          SET_BUCKET,
-          GET_ACCOUNT,
-          SET_ACCOUNT,
-          ABORT_UPLOADS,
-          DISCARD_OUTPUT);
-
   private QuotaOperations() {}
 }

@@ -14,6 +14,9 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.model.task.TaskAttempt;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +61,11 @@ public final class RecordJson {
           DiskId.class);
 
   private static final String NOT_AN_OBJECT = "body: not a JSON object";
+
+  /// The enums that are written in upper case, unlike all others.
+  public static final Set<Class<?>> UPPER_CASE_ENUMS =
+      Set.of(TaskAttempt.Cause.class, TaskAttempt.Outcome.class, Standing.class, Liveness.class);
+
   private static final ObjectMapper MAPPER = mapper();
 
   private RecordJson() {}
@@ -65,6 +73,7 @@ public final class RecordJson {
   private static ObjectMapper mapper() {
     var names = new SimpleModule();
     STRING_TYPES.forEach(type -> names.addSerializer(type, ToStringSerializer.instance));
+    UPPER_CASE_ENUMS.forEach(type -> names.addSerializer(type, ToStringSerializer.instance));
     parseWith(names, BucketName.class, BucketName::new);
     parseWith(names, ObjectKey.class, ObjectKey::new);
     parseWith(names, VersionId.class, VersionId::parse);

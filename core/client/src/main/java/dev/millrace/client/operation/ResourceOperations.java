@@ -47,7 +47,5 @@ public final class ResourceOperations {
           LoadList.class,
           "Lists each machine's task slots and resource use, without its name or its jobs");
 
-  static final List<Operation<?, ?>> ALL = List.of(LIST_RESOURCES, LIST_LOAD);
-
   private ResourceOperations() {}
 }

@@ -7,7 +7,6 @@ import dev.millrace.client.operation.UseOperations.OfFiles;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
-import java.util.List;
 
 /// Operations that let anyone who can read a medical recording, such as an ECG, view its analysis,
 /// wherever the result is stored. They return the report, charts and events without revealing the
@@ -44,8 +43,6 @@ public final class ResultOperations {
           ReadResult.class,
           ResultPart.class,
           "Reads a part of the report, a chart or the events of a recording's analysis");
-
-  static final List<Operation<?, ?>> ALL = List.of(FIND, READ);
 
   private ResultOperations() {}
 }

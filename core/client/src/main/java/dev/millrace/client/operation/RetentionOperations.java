@@ -184,8 +184,5 @@ public final class RetentionOperations {
           None.class,
           "Permanently deletes a version, unless it is the current one");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(WHY, KEEP_VERSION, GET_KEEP_RULE, SET_KEEP_RULE, DESTROY_OLD_VERSION);
-
   private RetentionOperations() {}
 }

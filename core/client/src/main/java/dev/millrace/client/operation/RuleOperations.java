@@ -240,20 +240,6 @@ public final class RuleOperations {
           Operation.None.class,
           "Removes a rule and cancels its jobs, keeping its outputs");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(
-          ADD_RULE,
-          LIST_RULES,
-          GET_RULE,
-          EDIT_RULE,
-          LIST_ORPHANS,
-          PRUNE_RULE,
-          PAUSE_RULE,
-          RESUME_RULE,
-          RETRY_RULE,
-          ADVANCE_RULE,
-          REMOVE_RULE);
-
   private RuleOperations() {}
 
   private static Operation<RuleName, RuleStatus> action(String verb, String summary) {

@@ -3,7 +3,6 @@ package dev.millrace.client.operation;
 import static dev.millrace.client.access.Permission.SIGNED_IN;
 
 import dev.millrace.client.operation.Operation.None;
-import java.util.List;
 
 /// Operations on the messages that people get when a workflow run ends. A run concerns its owner,
 /// whoever submitted its folder to a runner, and whoever resumed it.
@@ -41,8 +40,6 @@ public final class RunNoticeOperations {
           NoticeSettings.class,
           NoticeSettings.class,
           "Chooses which workflow runs send you a message when they end");
-
-  static final List<Operation<?, ?>> ALL = List.of(GET_SETTINGS, CHANGE_SETTINGS);
 
   private RunNoticeOperations() {}
 }

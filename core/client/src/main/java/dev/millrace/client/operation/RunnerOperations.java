@@ -154,8 +154,6 @@ public final class RunnerOperations {
           Run.class,
           "Asks a runner to continue one of its runs that stopped early");
 
-  static final List<Operation<?, ?>> ALL = List.of(LIST, GET_AUDIENCE, CHECK_SETUP, RESUME);
-
   private RunnerOperations() {}
 
   private static boolean isChild(KeyScope parent, KeyScope folder) {

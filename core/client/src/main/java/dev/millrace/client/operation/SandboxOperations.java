@@ -4,7 +4,6 @@ import static dev.millrace.client.access.Permission.ADMINISTRATOR;
 
 import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.operation.Operation.None;
-import java.util.List;
 import java.util.Optional;
 
 /// Operations on the store's sandbox policy, which decides who may run commands and queries at
@@ -41,8 +40,6 @@ public final class SandboxOperations {
           SetSandboxPolicy.class,
           SandboxPolicyState.class,
           "Changes the sandbox policy");
-
-  static final List<Operation<?, ?>> ALL = List.of(GET_POLICY, SET_POLICY);
 
   private SandboxOperations() {}
 }

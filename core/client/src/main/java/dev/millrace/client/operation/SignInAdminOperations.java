@@ -140,8 +140,5 @@ public final class SignInAdminOperations {
           Users.class,
           "Relinks accounts from a previous issuer to the same subjects at the current issuer");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(SHOW, CHANGE, TEST, CHECK, LINK, UNLINK, MOVE_ISSUER);
-
   private SignInAdminOperations() {}
 }

@@ -279,26 +279,5 @@ public final class SignInOperations {
           None.class,
           "Approves or denies a program's sign-in to the caller's account. Requires a session, not a token");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(
-          METHODS,
-          GET_PROFILE,
-          SET_PROFILE,
-          INVITE,
-          READ_INVITATION,
-          ACCEPT_INVITATION,
-          BEGIN_SECOND_FACTOR,
-          CONFIRM_SECOND_FACTOR,
-          REMOVE_SECOND_FACTOR,
-          RESET_SECOND_FACTOR,
-          BEGIN_OPEN_ID,
-          FINISH_OPEN_ID,
-          BEGIN_DEVICE,
-          POLL_DEVICE,
-          BEGIN_APPROVAL,
-          POLL_APPROVAL,
-          READ_APPROVAL,
-          DECIDE_APPROVAL);
-
   private SignInOperations() {}
 }

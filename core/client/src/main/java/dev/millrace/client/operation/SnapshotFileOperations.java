@@ -143,7 +143,5 @@ public final class SnapshotFileOperations {
           SnapshotFolder.class,
           "Lists or searches a folder in a backup snapshot");
 
-  static final List<Operation<?, ?>> ALL = List.of(LIST);
-
   private SnapshotFileOperations() {}
 }

@@ -5,7 +5,6 @@ import static dev.millrace.client.access.Permission.SIGNED_IN;
 import dev.millrace.client.operation.Operation.None;
 import dev.millrace.client.operation.UseOperations.Paths;
 import dev.millrace.model.KeyScope;
-import java.util.List;
 import java.util.Optional;
 
 /// Declares the API operations that accompany deleting and restoring files: suspending their share
@@ -107,9 +106,6 @@ public final class TrashOperations {
           Purge.class,
           Purged.class,
           "Permanently removes deleted files and all their versions");
-
-  static final List<Operation<?, ?>> ALL =
-      List.of(SUSPEND_LINKS, RESUME_LINKS, NOTE_DELETION, LAST_DELETION, PLAN_PURGE, PURGE);
 
   private TrashOperations() {}
 }

@@ -45,7 +45,5 @@ public final class UploadOperations {
           UploadPage.class,
           "Lists the caller's unfinished uploads");
 
-  static final List<Operation<?, ?>> ALL = List.of(LIST_UPLOADS);
-
   private UploadOperations() {}
 }

@@ -60,7 +60,5 @@ public final class UseOperations {
           Analysed.class,
           "Finds the analyses of files by their content");
 
-  static final List<Operation<?, ?>> ALL = List.of(USES, FIND_SHARED, FIND_ANALYSES);
-
   private UseOperations() {}
 }

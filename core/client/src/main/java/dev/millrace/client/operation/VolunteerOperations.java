@@ -103,8 +103,5 @@ public final class VolunteerOperations {
           None.class,
           "Sets whether volunteers may see the files of a bucket");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(ADD_VOLUNTEER, LIST_VOLUNTEERS, REVOKE_VOLUNTEER, ALLOW_VOLUNTEERS);
-
   private VolunteerOperations() {}
 }

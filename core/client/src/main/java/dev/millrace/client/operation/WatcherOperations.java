@@ -160,8 +160,5 @@ public final class WatcherOperations {
           ErasedUploads.class,
           "Returns which of the given uploads have been erased. Requires read permission");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(CHECK_IN, LIST_WATCHERS, REMOVE_WATCHER, CHECKPOINT, ERASED_UPLOADS);
-
   private WatcherOperations() {}
 }

@@ -417,18 +417,5 @@ public final class WorkflowOperations {
           Cleaned.class,
           "Permanently deletes the intermediate files that a preview listed");
 
-  static final List<Operation<?, ?>> ALL =
-      List.of(
-          LIST,
-          GET,
-          LIST_STEPS,
-          READ_LOG,
-          LIST_RESULTS,
-          GET_ORIGIN,
-          CANCEL,
-          REMOVE,
-          PLAN_CLEANUP,
-          CLEAN);
-
   private WorkflowOperations() {}
 }

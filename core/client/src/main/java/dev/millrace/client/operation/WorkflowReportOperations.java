@@ -128,7 +128,5 @@ public final class WorkflowReportOperations {
           None.class,
           "Records how a run has ended");
 
-  static final List<Operation<?, ?>> ALL = List.of(START, REPORT, REPLACE_LINKS, FINISH);
-
   private WorkflowReportOperations() {}
 }

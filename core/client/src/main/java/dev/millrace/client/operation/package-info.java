@@ -4,8 +4,8 @@
 ///
 /// Read `Operation` first, and then a small group such as `SandboxOperations`. A caller passes an
 /// operation and a request record to `Millrace.call`. For a remote node, `RecordJson` encodes the
-/// request and decodes the response, so the records' component names are part of the API. Every
-/// group must be listed in `Operations`.
+/// request and decodes the response, so the records' component names are part of the API. The
+/// gateway serves every operation that has a handler.
 @NullMarked
 package dev.millrace.client.operation;
 

@@ -11,9 +11,8 @@ import dev.millrace.client.api.AdminOperations;
 import dev.millrace.client.api.AdminOperations.AcceptedLevel;
 import dev.millrace.client.api.AdminOperations.NewDisk;
 import dev.millrace.client.api.AdminOperations.OfDisk;
+import dev.millrace.client.api.AdminOperations.OfLedger;
 import dev.millrace.client.api.AdminOperations.ScrubOfNode;
-import dev.millrace.client.api.ClusterJson;
-import dev.millrace.http.client.Call;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
@@ -45,9 +44,7 @@ final class RemoteAdmin implements Admin {
 
   @Override
   public LedgerReport ledger(boolean current) {
-    return ClusterJson.ledger(
-        api.json(
-            Call.of("GET", ApiClient.path("ledger").with("current", Boolean.toString(current)))));
+    return call(api, AdminOperations.LEDGER, new OfLedger(current));
   }
 
   @Override

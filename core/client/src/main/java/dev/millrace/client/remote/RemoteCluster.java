@@ -7,18 +7,16 @@ import static dev.millrace.client.remote.RemoteOperations.idempotent;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.api.AdminOperations;
 import dev.millrace.client.api.AdminOperations.ListedKey;
+import dev.millrace.client.api.AdminOperations.ListedMonitor;
 import dev.millrace.client.api.AdminOperations.NewClientKey;
 import dev.millrace.client.api.AdminOperations.NewMasters;
+import dev.millrace.client.api.AdminOperations.NewToken;
 import dev.millrace.client.api.AdminOperations.OfId;
 import dev.millrace.client.api.AdminOperations.OfNode;
 import dev.millrace.client.api.AdminOperations.RemoveNode;
-import dev.millrace.client.api.ApiNames;
-import dev.millrace.client.api.ClusterJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ListJson;
-import dev.millrace.client.api.MonitorJson;
 import dev.millrace.http.client.Call;
-import dev.millrace.http.client.Target;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
@@ -46,21 +44,13 @@ final class RemoteCluster implements ClusterAdmin {
 
   @Override
   public Optional<ClusterStatus> status() {
-    JsonObject json = api.json(Call.of("GET", Target.of(ApiNames.CLUSTER)));
-    // A standalone node's response has no list of nodes.
-    return json.has("nodes") ? Optional.of(ClusterJson.status(json)) : Optional.empty();
+    return call(api, AdminOperations.STATUS, NONE).toStatus();
   }
 
   @Override
   public String createToken(Set<Role> roles, int uses, Duration lifetime) {
-    // Monitors call this, and loading `RecordJson` would add to their memory for as long as they
-    // run.
-    JsonObject body =
-        new JsonObject()
-            .withTexts("roles", Role.names(roles))
-            .with("uses", uses)
-            .with("lifeMillis", lifetime.toMillis());
-    return api.json(Call.of("POST", path("tokens")), body).text("token");
+    var request = new NewToken(roles, uses, lifetime.toMillis());
+    return call(api, AdminOperations.CREATE_TOKEN, request).token();
   }
 
   @Override
@@ -114,7 +104,7 @@ final class RemoteCluster implements ClusterAdmin {
   public Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites) {
     return ListJson.bucket(
         api.idempotent(
-            Call.of("PUT", path("policies").segment(bucket.value())),
+            Call.of("PUT", ApiClient.path("cluster").segment("policies").segment(bucket.value())),
             new JsonObject().with("policy", policy.toString()).with("fullWrites", fullWrites)));
   }
 
@@ -125,15 +115,13 @@ final class RemoteCluster implements ClusterAdmin {
 
   @Override
   public List<MonitorStatus> monitors() {
-    return api.json(Call.of("GET", path("monitors"))).objects("monitors", MonitorJson::monitor);
+    return call(api, AdminOperations.LIST_MONITORS, NONE).monitors().stream()
+        .map(ListedMonitor::toStatus)
+        .toList();
   }
 
   @Override
   public int finishUpgrade() {
     return idempotent(api, AdminOperations.FINISH_UPGRADE, NONE).format();
-  }
-
-  private static Target path(String segment) {
-    return Target.of(ApiNames.CLUSTER).segment(segment);
   }
 }

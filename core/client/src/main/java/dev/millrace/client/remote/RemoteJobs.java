@@ -1,5 +1,7 @@
 package dev.millrace.client.remote;
 
+import static dev.millrace.client.remote.RemoteOperations.call;
+
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Text;
@@ -9,8 +11,11 @@ import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.ExplanationJson;
 import dev.millrace.client.api.JobJson;
+import dev.millrace.client.api.JobOperations;
+import dev.millrace.client.api.JobOperations.AttemptsFrom;
+import dev.millrace.client.api.JobOperations.OfOwner;
 import dev.millrace.client.api.TaskJson;
-import dev.millrace.client.api.WorkJson;
+import dev.millrace.client.operation.Operation;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Target;
 import dev.millrace.model.InstructionInfo;
@@ -104,8 +109,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
   /// Returns a page of the job's task attempts. Each task processes one *piece* of the input.
   @Override
   public JobHistory pieces(JobId id, int from) {
-    Target target = job(id).segment("pieces").with("from", Integer.toString(from));
-    return WorkJson.history(api.json(Call.of("GET", target)));
+    return call(api, JobOperations.LIST_ATTEMPTS, new AttemptsFrom(id, from)).toHistory();
   }
 
   @Override
@@ -146,8 +150,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
 
   @Override
   public JobCounts count(Optional<String> owner) {
-    return JobJson.counts(
-        api.json(Call.of("GET", jobs().segment("counts").withOptional("owner", owner))));
+    return call(api, JobOperations.COUNT, new OfOwner(owner));
   }
 
   @Override
@@ -173,9 +176,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
 
   @Override
   public List<Resources> capacity() {
-    return api.json(Call.of("GET", ApiClient.path("capacity")))
-        .objects(
-            "workers", one -> new Resources(one.number("memoryBytes"), one.integer("milliCores")));
+    return call(api, JobOperations.CAPACITY, Operation.NONE).workers();
   }
 
   /// Describes the *instructions*, which are the programs other than shell commands.

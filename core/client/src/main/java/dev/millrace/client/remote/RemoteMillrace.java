@@ -6,9 +6,9 @@ import dev.millrace.client.Files;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.Plans;
+import dev.millrace.client.api.AdminOperations;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.operation.Operation;
-import dev.millrace.http.client.Call;
 import dev.millrace.http.client.TlsChoice;
 import dev.millrace.model.KeyScope;
 import java.net.URI;
@@ -120,7 +120,7 @@ public final class RemoteMillrace implements Millrace {
 
   /// Returns the number of connections that are open at the gateway, excluding this one.
   public int sessions() {
-    return api.json(Call.of("GET", ApiClient.path("sessions"))).integer("sessions");
+    return call(AdminOperations.COUNT_SESSIONS, Operation.NONE).sessions();
   }
 
   /// Closes the connections, and aborts any calls in progress.

@@ -1,7 +1,5 @@
 package dev.millrace.model.cluster;
 
-import java.time.Duration;
-
 /// The redundancy ledger, which counts file versions by how many verified copies they have.
 ///
 /// @param lost versions with a chunk that has no copy
@@ -24,7 +22,7 @@ public record Redundancy(
   ///
   /// @param active the number of volumes being copied now
   /// @param volumes the number of volumes that need copying, including the active ones
-  public record Repairing(int active, int volumes, long bytes, Duration eta) {}
+  public record Repairing(int active, int volumes, long bytes, long etaMillis) {}
 
   /// Whether every version is known to have all its copies.
   public boolean complete() {

@@ -58,6 +58,9 @@ public final class PolicyArguments {
   /// Returns the number of failure domains that store data, or 0 outside a cluster or if the caller
   /// isn't allowed to see it.
   static int machineCount(Session session) {
+    if (!session.access().leadsToCluster(session.home())) {
+      return 0; // Spare `mb` the request, and the JSON binding that it loads.
+    }
     try {
       return session.cluster().status().map(ClusterStatus::domains).orElse(0L).intValue();
     } catch (MillraceException _) {

@@ -179,7 +179,7 @@ public final class ClusterJsonViews {
     fields.put("active", left.active());
     fields.put("volumes", left.volumes());
     fields.put("bytes", left.bytes());
-    fields.put("eta_s", left.eta().toSeconds());
+    fields.put("eta_s", left.etaMillis() / 1000);
     return fields;
   }
 

@@ -166,8 +166,6 @@ public final class ClusterText {
             left.active(),
             Printable.count(left.volumes(), "volume"),
             ByteUnits.format(left.bytes()),
-            left.eta().toSeconds() > 0
-                ? ", about " + Printable.duration(left.eta().toMillis())
-                : "");
+            left.etaMillis() >= 1000 ? ", about " + Printable.duration(left.etaMillis()) : "");
   }
 }

@@ -7,7 +7,6 @@ import dev.millrace.client.operation.HealthOperations.LastBackup;
 import dev.millrace.console.live.StoreState;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Redundancy;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -34,8 +33,7 @@ class DataSafetyStatusTest {
       String tone,
       String words) {
     var copies =
-        new Redundancy(
-            9, lost, atRisk, below, counting, 1, new Redundancy.Repairing(0, 0, 0, Duration.ZERO));
+        new Redundancy(9, lost, atRisk, below, counting, 1, new Redundancy.Repairing(0, 0, 0, 0));
     var cluster = new ClusterStatus(List.of(), List.of(), copies, List.of());
 
     DataSafetyStatus safety =

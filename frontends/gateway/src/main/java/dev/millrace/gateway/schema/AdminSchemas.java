@@ -18,8 +18,6 @@ public final class AdminSchemas {
   /// The response to a liveness or readiness probe.
   public record Probe(String status) {}
 
-  public record Sessions(long sessions) {}
-
   /// The top level of an OpenAPI document, whose specification describes the rest.
   public record Description(
       String openapi, Object info, List<Object> security, Object components, Object paths) {}

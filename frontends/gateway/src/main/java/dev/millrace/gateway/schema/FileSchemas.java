@@ -23,6 +23,8 @@ public final class FileSchemas {
       boolean fullWrites,
       Versioning versioning) {}
 
+  public record NewPolicy(String policy, boolean fullWrites) {}
+
   public record Buckets(List<Bucket> buckets) {}
 
   /// One page of a bucket's listing.

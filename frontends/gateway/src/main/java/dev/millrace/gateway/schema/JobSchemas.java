@@ -14,17 +14,14 @@ import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
 import dev.millrace.model.StepResult;
 import dev.millrace.model.VolunteerUse;
-import dev.millrace.model.task.ResourceUsage;
-import dev.millrace.model.task.Resources;
-import dev.millrace.model.task.TaskAttempt;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Describes the JSON of jobs, their programs and their task attempts for the OpenAPI document.
-/// These records are never instantiated: `JsonSchemas` derives a schema from each, in which every
-/// component is a JSON field. A job runs in stages, and a piece is the part of a stage's input that
-/// one task processes. A step is a workflow container that runs as a job.
+/// Describes the JSON of jobs and their programs for the OpenAPI document. These records are never
+/// instantiated: `JsonSchemas` derives a schema from each, in which every component is a JSON
+/// field. A job runs in stages, and a piece is the part of a stage's input that one task processes.
+/// A step is a workflow container that runs as a job.
 public final class JobSchemas {
   /// A request to start a job. The `needsRelease…` fields are accepted and ignored.
   ///
@@ -244,12 +241,6 @@ public final class JobSchemas {
   record Spread(
       List<NodeWork> nodes, int slots, Optional<String> waiting, Optional<String> restriction) {}
 
-  public record Attempts(
-      List<Attempt> attempts,
-      List<NodeWork> nodes,
-      Optional<Integer> next,
-      Optional<ResourceUsage> usage) {}
-
   public record RunningTasks(List<RunningTask> tasks) {}
 
   record RunningTask(
@@ -271,27 +262,6 @@ public final class JobSchemas {
   public record LogLine(
       String task, int attempt, String input, long offset, long skippedBytes, String text) {}
 
-  /// One attempt to run a task.
-  ///
-  /// @param index its position among the job's attempts, in order of start time
-  /// @param epoch identifies the scheduler that started it. With `number`, it forms a unique id
-  /// @param local whether the node stores the piece
-  record Attempt(
-      int index,
-      long epoch,
-      long number,
-      String task,
-      long inputOffset,
-      long inputBytes,
-      String node,
-      int slot,
-      boolean local,
-      long startedMillis,
-      long elapsedMillis,
-      TaskAttempt.Cause cause,
-      TaskAttempt.Outcome outcome,
-      String detail) {}
-
   /// Where a job's result came from.
   ///
   /// @param computed the job that computed the result: `job` itself, or one whose result it reused
@@ -309,8 +279,6 @@ public final class JobSchemas {
 
   /// @param whole whether that job's entire result was reused, rather than only parts of it
   record Ancestor(String job, boolean whole) {}
-
-  public record Capacity(List<Resources> workers) {}
 
   public record Instructions(List<InstructionInfo> instructions) {}
 

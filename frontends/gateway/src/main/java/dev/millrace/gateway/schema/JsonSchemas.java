@@ -16,9 +16,6 @@ import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.model.JobState;
 import dev.millrace.model.ProgramSetting;
-import dev.millrace.model.cluster.Liveness;
-import dev.millrace.model.cluster.Standing;
-import dev.millrace.model.task.TaskAttempt;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,13 +32,7 @@ public final class JsonSchemas {
   /// The enums that the API's hand-written JSON codecs write in upper case. They write all others
   /// in lower case.
   private static final Set<Class<?>> IN_CAPITALS =
-      Set.of(
-          JobState.class,
-          Jobs.JobRequest.Reuse.class,
-          TaskAttempt.Cause.class,
-          TaskAttempt.Outcome.class,
-          Standing.class,
-          Liveness.class);
+      Set.of(JobState.class, Jobs.JobRequest.Reuse.class);
 
   private static final Set<Class<?>> MAY_BE_EMPTY =
       Set.of(Optional.class, List.class, Set.class, Map.class);
@@ -78,7 +69,8 @@ public final class JsonSchemas {
   /// Returns a generator for the request and response records of an `Operation`, which [RecordJson]
   /// reads and writes.
   public static JsonSchemas forOperations() {
-    return new JsonSchemas(type -> type.isPrimitive() || MAY_BE_EMPTY.contains(type), Set.of());
+    return new JsonSchemas(
+        type -> type.isPrimitive() || MAY_BE_EMPTY.contains(type), RecordJson.UPPER_CASE_ENUMS);
   }
 
   /// Returns a generator for the records of this package, which describe the JSON of the API's

@@ -169,8 +169,7 @@ public final class MachineLedger {
         tryLockForCount(recountFirst) ? countAndUnlock() : ledger.lastReading();
     List<Problem> problems = StorageProblems.ofStandaloneNode(reading, storage.hosts());
     // A standalone node has no repairs in progress, so all figures about them are zero.
-    return new LedgerReport(
-        reading.redundancy(new Redundancy.Repairing(0, 0, 0, Duration.ZERO)), problems);
+    return new LedgerReport(reading.redundancy(new Redundancy.Repairing(0, 0, 0, 0)), problems);
   }
 
   private boolean tryLockForCount(boolean recountFirst) {

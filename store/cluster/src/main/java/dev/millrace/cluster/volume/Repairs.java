@@ -8,7 +8,6 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.net.Catalog;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -243,7 +242,7 @@ final class Repairs {
     double speed = running.stream().mapToDouble(Repair::bytesPerSecond).sum();
     long seconds = (long) Math.ceil(bytes / (speed > 0 ? speed : ASSUMED_BYTES_PER_SECOND));
     return new Redundancy.Repairing(
-        running.size(), running.size() + next.volumes(), bytes, Duration.ofSeconds(seconds));
+        running.size(), running.size() + next.volumes(), bytes, TimeUnit.SECONDS.toMillis(seconds));
   }
 
   Optional<Problem> problem() {

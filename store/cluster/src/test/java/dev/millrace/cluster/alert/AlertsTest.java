@@ -95,8 +95,7 @@ final class AlertsTest {
     return new ClusterStatus(
         List.of(new NodeStatus(member, 0, "", 0, contact, usage, Equipment.UNKNOWN)),
         List.of(),
-        new Redundancy(
-            9, 0, atRisk, 0, counting, 0, new Redundancy.Repairing(0, 0, 0, Duration.ZERO)),
+        new Redundancy(9, 0, atRisk, 0, counting, 0, new Redundancy.Repairing(0, 0, 0, 0)),
         List.of());
   }
 
@@ -190,8 +189,7 @@ final class AlertsTest {
             0,
             0,
             0);
-    var ledger =
-        new Redundancy(9, 2, 0, 0, false, 0, new Redundancy.Repairing(0, 0, 0, Duration.ZERO));
+    var ledger = new Redundancy(9, 2, 0, 0, false, 0, new Redundancy.Repairing(0, 0, 0, 0));
     assertThat(AlertRules.ofMachine(List.of(node), ledger, Map.of()))
         .containsOnlyKeys("files-endangered", "disk-absent/00000001/mnt/b");
   }

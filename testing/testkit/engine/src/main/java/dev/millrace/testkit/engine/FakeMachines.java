@@ -56,13 +56,7 @@ public final class FakeMachines implements Admin, ClusterAdmin {
             .toList(),
         List.of(),
         new Redundancy(
-            1,
-            0,
-            0,
-            versionsBelowTarget,
-            false,
-            1,
-            new Redundancy.Repairing(0, 0, 0, Duration.ZERO)),
+            1, 0, 0, versionsBelowTarget, false, 1, new Redundancy.Repairing(0, 0, 0, 0)),
         List.of());
   }
 

@@ -1,23 +1,43 @@
-package dev.millrace.gateway;
+package dev.millrace.system.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.api.BearerToken;
+import dev.millrace.gateway.ApiConfig;
+import dev.millrace.gateway.ApiServer;
+import dev.millrace.gateway.Site;
+import dev.millrace.http.HttpLimits;
+import dev.millrace.node.EmbeddedNode;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.SwaggerParseResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 final class OpenApiTest {
   @Test
-  void aParserThatIsNotOursAcceptsTheDescriptionOfEveryRoute() throws IOException {
-    try (ApiServer server =
-            TestServers.start(TestServers.config(BearerToken.random()), new FakeMillrace());
+  void aParserThatIsNotOursAcceptsTheDescriptionOfEveryRoute(@TempDir Path home)
+      throws IOException {
+    var config =
+        new ApiConfig(
+            "127.0.0.1",
+            0,
+            Optional.empty(),
+            BearerToken::random,
+            List.of(),
+            HttpLimits.standard(),
+            Site.STANDARD,
+            Optional.empty());
+    try (EmbeddedNode node = EmbeddedNode.open(home);
+        ApiServer server = ApiServer.start(config, node.service(), List.of(), Optional::empty);
         InputStream body =
             URI.create("http://127.0.0.1:" + server.port() + "/api/v1/openapi.json")
                 .toURL()
