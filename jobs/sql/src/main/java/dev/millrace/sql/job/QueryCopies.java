@@ -6,8 +6,6 @@ import dev.millrace.program.StoredFile;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.StoredName;
 import dev.millrace.sql.csv.ColumnarCopy;
-import dev.millrace.tables.Source;
-import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.util.HashMap;
 import java.util.Map;
@@ -67,7 +65,7 @@ final class QueryCopies {
   }
 
   /// The bytes of a stored copy from an offset on.
-  private final class Part implements StoredFile, Source {
+  private final class Part implements StoredSource {
     private final String label;
     private final StoredFile file;
     private final long start;
@@ -98,15 +96,6 @@ final class QueryCopies {
         }
         throw e;
       }
-    }
-
-    @Override
-    public int read(long position, byte[] target, int offset, int length) {
-      int count = Math.clamp(sizeBytes() - position, 0, length);
-      var bytes = new ByteArrayOutputStream(count);
-      transferTo(position, count, bytes);
-      System.arraycopy(bytes.toByteArray(), 0, target, offset, count);
-      return count;
     }
   }
 }

@@ -12,7 +12,6 @@ import dev.millrace.sql.QueryText;
 import dev.millrace.sql.StoredName;
 import dev.millrace.sql.csv.CsvTable;
 import dev.millrace.tables.Source;
-import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -147,7 +146,7 @@ final class QueryInputs {
   }
 
   /// An input file whose reads count as the task's progress, up to the file's size.
-  private final class Input implements StoredFile, Source {
+  private final class Input implements StoredSource {
     private final String label;
     private final StoredFile file;
 
@@ -182,13 +181,7 @@ final class QueryInputs {
     @Override
     public int read(long position, byte[] target, int offset, int length) {
       cancellationCheck.run();
-      int count = Math.clamp(sizeBytes() - position, 0, length);
-      if (count > 0) {
-        var bytes = new ByteArrayOutputStream(count);
-        transferTo(position, count, bytes);
-        System.arraycopy(bytes.toByteArray(), 0, target, offset, count);
-      }
-      return count;
+      return StoredSource.super.read(position, target, offset, length);
     }
   }
 }
