@@ -14,8 +14,10 @@ import dev.millrace.client.operation.AuditOperations.AuditEntry;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ColumnarCopies;
+import dev.millrace.model.JobCounts;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
+import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.node.Closer;
 import dev.millrace.node.api.AbstractAdminTest;
@@ -26,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -127,6 +130,11 @@ final class ColumnarCopiesTest {
     try (var restored = new ContractNode(folder.resolve("restored"))) {
       assertThat(Lab.get(restored.node(), user.ref(INPUT))).hasSameSizeAs(TABLE);
       assertThat(copies(restored)).isEmpty();
+
+      Catalog catalog = restored.node().catalog();
+      new JobCleanup(catalog, Clock.system(), Duration.ZERO).step(/* deleteResults= */ true);
+      assertThat(catalog.query(new CatalogQuery.CountJobs(Optional.empty())))
+          .contains(JobCounts.NONE);
     }
   }
 
@@ -151,6 +159,18 @@ final class ColumnarCopiesTest {
     administrator.millrace("rm", "-r", "--versions", user.url(""));
 
     Await.until("the deletion of the copy", () -> copies(node), List::isEmpty);
+  }
+
+  @Test
+  void anotherFileWithTheSameNameAndSizeDoesNotGetTheCopy() throws Exception {
+    user.put("b.csv", TABLE.replace("\n1,", "\n2,"));
+    causeCopy(INPUT);
+
+    user.millrace("mv", "--whole", user.url(INPUT), user.url("c.csv"));
+    user.millrace("mv", "--whole", user.url("b.csv"), user.url(INPUT));
+
+    assertThat(query(user, INPUT)).contains("5000050001,false");
+    assertThat(query(user, "c.csv")).contains(FROM_ORIGINAL);
   }
 
   @Test

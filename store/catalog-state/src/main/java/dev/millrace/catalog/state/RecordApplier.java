@@ -224,7 +224,7 @@ final class RecordApplier {
     IntStream.of(changed).mapToObj(old::get).forEach(this::removeReference);
   }
 
-  private static Optional<JobId> producer(ObjectVersion version) {
+  static Optional<JobId> producer(ObjectVersion version) {
     return version instanceof StoredVersion stored ? stored.stored().producer() : Optional.empty();
   }
 
@@ -235,7 +235,7 @@ final class RecordApplier {
     JobIndex.markUsed(tables, ancestor);
   }
 
-  private void removeDescendant(JobId ancestor, Id128 descendant) {
+  static void removeDescendant(Overlay tables, JobId ancestor, Id128 descendant) {
     tables.remove(Table.DESCENDANTS, Keys.descendant(ancestor, descendant));
     JobIndex.markMaybeUnused(tables, ancestor);
   }
@@ -293,7 +293,7 @@ final class RecordApplier {
                 list -> RecordRows.page(tables, list), SourceRecords.OF_JOB, id + "/")
             .toList()) {
       producers(SourceRecords.decode(record.value()))
-          .forEach(job -> removeDescendant(job, id.value()));
+          .forEach(job -> removeDescendant(tables, job, id.value()));
       RecordRows.write(tables, List.of(RecordChange.delete(record.kind(), record.key())));
     }
   }
@@ -304,7 +304,7 @@ final class RecordApplier {
     dropParts(job.id());
     HistoryRows.remove(tables, job.id());
     tables.remove(Table.JOBS, Keys.job(job.id()));
-    job.reusedFrom().ifPresent(origin -> removeDescendant(origin, job.id().value()));
+    job.reusedFrom().ifPresent(origin -> removeDescendant(tables, origin, job.id().value()));
     // Remove the row through which later jobs could reuse this job's result, unless that row points
     // to another job.
     Optional<Sha256> key = job.provenance().flatMap(Provenance::result);
@@ -336,7 +336,7 @@ final class RecordApplier {
       makeNewestCurrent(bucketId, version.key());
     }
     chunks(version).forEach(this::removeReference);
-    producer(version).ifPresent(job -> removeDescendant(job, version.id().value()));
+    producer(version).ifPresent(job -> removeDescendant(tables, job, version.id().value()));
   }
 
   /// After a key's current version has been removed, makes the newest remaining one current. That

@@ -2,11 +2,11 @@ package dev.millrace.catalog.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.base.Bytes;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.ColumnarCopies;
+import dev.millrace.model.ObjectVersion;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,7 +31,8 @@ public final class RowExport {
   /// The task results and held inputs of jobs that are running, or have failed and may be retried.
   private static final Set<Table> WORKING_DATA = EnumSet.of(Table.TASKS, Table.HELD);
 
-  private final CatalogView view;
+  /// The catalog without its columnar copies. Only the constructor changes it.
+  private final Overlay view;
 
   /// The number of references to each chunk from the rows of `WORKING_DATA`, and from columnar
   /// copies.
@@ -43,11 +44,8 @@ public final class RowExport {
 
   private final Set<ChunkId> snapshotChunks = new HashSet<>();
 
-  /// The row keys of the versions that are columnar copies.
-  private final Set<Bytes> columnarCopies = new HashSet<>();
-
   public RowExport(CatalogView view) {
-    this.view = view;
+    this.view = new Overlay(view);
     this.snapshotBucketId = new Rows(view).bucket(BucketName.CATALOG).map(Bucket::id).orElse(0L);
     forEach(
         Table.VERSIONS,
@@ -60,10 +58,17 @@ public final class RowExport {
     forEach(
         Table.VERSIONS,
         Keys.object(piecesId, ColumnarCopies.PREFIX.getBytes(UTF_8)),
-        row -> {
-          columnarCopies.add(Bytes.copyOf(row.key()));
-          addWorkingReferences(RecordApplier.chunks(row.version(BucketName.PIECES)));
-        });
+        this::leaveOutColumnarCopy);
+  }
+
+  /// Also removes the copy from its job's descendants, or a restored store would keep that job's
+  /// record for ever.
+  private void leaveOutColumnarCopy(CatalogRow row) {
+    ObjectVersion copy = row.version(BucketName.PIECES);
+    view.remove(Table.VERSIONS, row.key());
+    addWorkingReferences(RecordApplier.chunks(copy));
+    RecordApplier.producer(copy)
+        .ifPresent(job -> RecordApplier.removeDescendant(view, job, copy.id().value()));
   }
 
   private void addWorkingReferences(List<ChunkId> chunks) {
@@ -100,8 +105,7 @@ public final class RowExport {
         Table.VERSIONS,
         new byte[0],
         row -> {
-          if (row.bucketId() != snapshotBucketId
-              && !columnarCopies.contains(Bytes.copyOf(row.key()))) {
+          if (row.bucketId() != snapshotBucketId) {
             sink.accept(row);
           }
         });
