@@ -50,7 +50,7 @@ final class ColumnarCopyTest {
 
   /// What may appear far below the rows from which a large file's types are inferred.
   private static final List<String> LATE_CELLS =
-      List.of("2.5", "250.10", "<30", "007", "north ", "2027-01-13T23:30:00+02:00");
+      List.of("2.5", "250.10", "<30", "007", "-nan", "north ", "2027-01-13T23:30:00+02:00");
 
   private static final List<String> QUERIES =
       List.of(
@@ -59,8 +59,9 @@ final class ColumnarCopyTest {
           "select X, count(*) from T group by X order by X::varchar",
           "select min(X), max(X), count(X) from T",
           "select X from T order by X desc, id limit 3",
-          // One value for each sum, because DuckDB adds floating-point numbers in no fixed order.
-          "select sum(X) from T where id = 7 group by filename order by filename",
+          // This engine has one thread, so it adds floating-point numbers in a fixed order.
+          "select sum(X), avg(X) from T",
+          "select sum(X) from T group by id % 3 order by id % 3",
           "select count(*) from T where X = '7'",
           "select count(*) from T where X > 50",
           "select hour(X), count(*) from T group by 1 order by 1",
@@ -142,6 +143,67 @@ final class ColumnarCopyTest {
     assertThat(readsACopy("codes.csv")).isTrue();
     assertThat(outcome("select code, count(*) from '~codes.csv' group by code"))
         .contains("250.10", "--answer");
+  }
+
+  @Test
+  void floatingPointSumsKeepTheirLastDigits() throws IOException {
+    var random = new Random(1);
+    List<String> cells = random.doubles(500).mapToObj(Double::toString).toList();
+    engine.put("t.csv", table(List.of(cells, List.of("0.1")), 2 * ByteUnits.MIB, random));
+
+    assertSameWithCopy(
+        List.of(
+            "select sum(a), avg(a), stddev(a), sum(b), avg(b), fsum(a) from '~t.csv'",
+            "select sum(a), sum(b) from '~t.csv' group by id % 3 order by id % 3"));
+  }
+
+  /// A Parquet reader skips rows by their minimum, maximum and Bloom filter, which a CSV file
+  /// lacks. DuckDB has lost rows that way for each of these kinds of column.
+  @Test
+  void filtersFindTheSameRows() throws IOException {
+    String longText = "é".repeat(200);
+    List<List<String>> columns =
+        List.of(
+            List.of("0.0"),
+            List.of("1.5", "1.5", "nan", ""),
+            List.of("1.5", "-0.0"),
+            List.of("1.5", "inf", "-inf"),
+            List.of("1.5", ""),
+            List.of(longText + "a", longText + "b", "\uD83D\uDE00"));
+    engine.put("t.csv", table(columns, ByteUnits.MIB, new Random(1)));
+    List<String> filters = new ArrayList<>();
+    for (String column : List.of("a", "b", "c", "d", "e")) {
+      Stream.of("= 'nan'::double", "= 0", "in (0, 7)", "!= 1.5", "> 1.5", "<= 1.5", "is null")
+          .forEach(test -> filters.add(column + " " + test));
+    }
+    Stream.of("=", ">=", "<").forEach(it -> filters.add("f %s '%sb'".formatted(it, longText)));
+
+    assertSameWithCopy(
+        filters.stream().map(it -> "select count(*) from '~t.csv' where " + it).toList());
+  }
+
+  @Test
+  void aCopyKeepsNeitherTheTimeZoneNorTheAnswersOfAnotherQuery() throws IOException {
+    List<List<String>> columns = List.of(List.of("2027-01-13T23:30:00Z"), List.of("01/02/2027"));
+    engine.put("t.csv", table(columns, ByteUnits.MIB, new Random(1)));
+    String query = "set timezone = 'Asia/Tokyo'; select hour(a), month(b) from '~t.csv' limit 1";
+    String dayFirst = outcome(query, "dates=day-first");
+
+    engine.addCopy("t.csv", "dates=day-first");
+
+    assertThat(outcome(query, "dates=day-first")).isEqualTo(dayFirst).contains("-> 8,2");
+    assertThat(readsACopy("t.csv", "dates=day-first")).isTrue();
+    assertThat(outcome(query, "dates=month-first")).contains("-> 8,1");
+  }
+
+  private void assertSameWithCopy(List<String> queries) throws IOException {
+    List<String> without = outcomes(queries);
+    assertThat(without).noneMatch(it -> it.contains(" fails: "));
+
+    engine.addCopy("t.csv");
+
+    assertThat(readsACopy("t.csv")).isTrue();
+    assertThat(outcomes(queries)).containsExactlyElementsOf(without);
   }
 
   @Test

@@ -21,7 +21,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.zip.ZipInputStream;
 
 /// One engine without a sandbox, for many queries over the files of a folder. In names and queries,
@@ -35,7 +37,8 @@ final class PlainEngine implements AutoCloseable {
   private final Map<String, Source> files = new TreeMap<>();
   private final List<String> notes = new ArrayList<>();
 
-  private final Map<String, ColumnarCopy> copies = new TreeMap<>();
+  /// Opens the copy of a file for a query's answers, by the file's label.
+  private final Map<String, Function<Answers, Optional<ColumnarCopy>>> copies = new TreeMap<>();
 
   private int copyCount;
   private int fullScanCount;
@@ -124,7 +127,10 @@ final class PlainEngine implements AutoCloseable {
 
   /// The rows of a query as CSV, separated by `|`.
   String rows(String query, String... answers) throws IOException {
-    return rows(query, /* sampling= */ true, copies, answers);
+    Map<String, ColumnarCopy> usable = new TreeMap<>();
+    var typed = new Answers(List.of(answers));
+    copies.forEach((label, open) -> open.apply(typed).ifPresent(copy -> usable.put(label, copy)));
+    return rows(query, /* sampling= */ true, usable, answers);
   }
 
   /// Writes the columnar copy of a file, which later queries use until [#dropCopies].
@@ -134,13 +140,15 @@ final class PlainEngine implements AutoCloseable {
     ColumnarCopy.write(requireNonNull(files.get(BUCKET + key)), typed, engine, bytes);
     byte[] stored = bytes.toByteArray();
     String name = ".columns/" + ++copyCount;
-    var copy = ColumnarCopy.open(Source.of(BUCKET + key, stored), typed, "mr://" + name);
+    Function<Answers, Optional<ColumnarCopy>> open =
+        it -> ColumnarCopy.open(Source.of(BUCKET + key, stored), it, "mr://" + name);
+    var copy = open.apply(typed);
     if (copy.isPresent()) {
       Files.createDirectories(inputs.resolve(name).getParent());
       Files.write(
           inputs.resolve(name),
           Arrays.copyOfRange(stored, (int) copy.get().parquetOffset(), stored.length));
-      copies.put(BUCKET + key, copy.get());
+      copies.put(BUCKET + key, open);
     }
   }
 
