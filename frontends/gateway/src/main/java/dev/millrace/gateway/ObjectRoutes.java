@@ -8,6 +8,7 @@ import dev.millrace.client.Files;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.Plans;
 import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.api.ErrorJson;
 import dev.millrace.client.api.FileChange;
 import dev.millrace.client.api.FileJson;
 import dev.millrace.client.api.JsonObject;
@@ -306,8 +307,11 @@ final class ObjectRoutes {
           ? new JsonObject()
           : new JsonObject().with("version", version);
     } catch (MillraceException e) {
-      return new JsonObject()
-          .with("error", Json.errorBody(e.code(), String.valueOf(e.getMessage())));
+      JsonObject error =
+          e.code() == ErrorCode.INTERRUPTED
+              ? Json.errorBody(e.code(), String.valueOf(e.getMessage()))
+              : ErrorJson.error(e);
+      return new JsonObject().with("error", error);
     }
   }
 

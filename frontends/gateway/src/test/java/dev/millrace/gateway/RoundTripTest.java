@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.Jobs;
@@ -369,6 +370,19 @@ class RoundTripTest {
     fails(() -> remote.admin().nodes(), expected);
     fake.failPuts(failure);
     fails(() -> put("k", random(1_000_000)), expected);
+  }
+
+  @Test
+  void aFailureInABatchKeepsItsDetails() {
+    ObjectInfo source = put("k", random(1_000_000));
+    fake.failPuts(
+        new MillraceException(ErrorCode.UNAVAILABLE, "catalog: paused: try again")
+            .with(ErrorInfo.REASON, ErrorInfo.CATALOG_PAUSED));
+
+    MillraceException failure =
+        failure(() -> remote.files().batching().copy(source.ref(), BUCKET, new ObjectKey("copy")));
+
+    assertThat(failure.info().details()).containsEntry(ErrorInfo.REASON, ErrorInfo.CATALOG_PAUSED);
   }
 
   private JobProgress submit() {
