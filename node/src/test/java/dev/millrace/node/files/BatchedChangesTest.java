@@ -5,6 +5,7 @@ import static dev.millrace.node.fixture.Lab.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.TaskGroup;
 import dev.millrace.client.Files;
@@ -133,6 +134,30 @@ final class BatchedChangesTest {
     ObjectInfo moved = batching.move(batching.restore(file.ref(), marker.id()).ref(), LAB, target);
     assertThat(keys()).containsExactly("own/b");
     assertThat(Lab.get(anna, moved.ref())).isEqualTo("text");
+  }
+
+  @Test
+  void aMoveOntoItselfKeepsTheFile() {
+    assertFails(ErrorCode.INVALID_ARGUMENT, () -> batching.move(file.ref(), LAB, file.key()));
+
+    assertThat(Lab.get(anna, Lab.ref("lab/own/a"))).isEqualTo("text");
+  }
+
+  @Test
+  void onlyOneOfManyMovesOfAFileSucceeds() {
+    List<Optional<ObjectInfo>> outcomes =
+        TaskGroup.map(
+            numbers(),
+            FILES,
+            i ->
+                Failures.emptyOn(
+                    Failures.USER_ERRORS,
+                    () -> batching.move(file.ref(), LAB, new ObjectKey("own/" + i))));
+
+    assertThat(keys())
+        .hasSize(1)
+        .isEqualTo(
+            outcomes.stream().flatMap(Optional::stream).map(it -> it.key().value()).toList());
   }
 
   @Test

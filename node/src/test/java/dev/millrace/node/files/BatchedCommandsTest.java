@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.TaskGroup;
 import dev.millrace.client.access.Capability;
+import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
 import dev.millrace.node.fixture.EachShell;
 import dev.millrace.node.fixture.Lab;
 import java.net.http.HttpClient;
@@ -44,6 +47,72 @@ final class BatchedCommandsTest {
 
       assertThat(shell.read("~a/")).isEmpty();
       assertThat(shell.read("~c/")).hasSize(FILES).isEqualTo(original);
+
+      shell.write("local/7", "text 7");
+      runInBatches(shell, "sync --delete --yes local ~c/");
+      assertThat(shell.read("~c/")).containsOnlyKeys("7");
+    }
+  }
+
+  @Test
+  void unusualNamesSurviveABatch(@TempDir Path folder) throws Exception {
+    try (var shell = new EachShell(folder)) {
+      for (String name :
+          List.of("a+b", "a b", "a%20b", "a\1b", "a\r\nb", "\"a\\", "<a&b>", " a ", "a//b", "*")) {
+        shell.write("~a/" + name, name);
+      }
+      shell.write("~a/\u00e9", "composed");
+      shell.write("~a/e\u0301", "decomposed");
+      shell.write("~a/" + "\uD83D\uDE00".repeat(250), "long");
+      Map<String, String> original = shell.read("~a/");
+
+      shell.run(0, "cp -r ~a/ ~b/");
+      shell.run(0, "mv -r ~b/ ~c/");
+      shell.run(0, "rm -r ~a/");
+
+      assertThat(shell.read("~a/")).isEmpty();
+      assertThat(shell.read("~b/")).isEmpty();
+      assertThat(shell.read("~c/")).hasSize(13).isEqualTo(original);
+    }
+  }
+
+  @Test
+  void commandsThatAreRefusedHalfwayFailAndLoseNothing(@TempDir Path folder) throws Exception {
+    try (var shell = new EachShell(folder)) {
+      List<Integer> numbers = IntStream.range(0, FILES).boxed().toList();
+      var _ =
+          TaskGroup.map(
+              numbers,
+              64,
+              i -> Lab.put(shell.lab.node(), "lab/a/%d/%d".formatted(i % 3, i), "text"));
+      // She may delete the first two thirds of the files.
+      shell.lab.grant("anna", "a/0/", Right.DELETE);
+      shell.lab.grant("anna", "a/1/", Right.DELETE);
+
+      shell.run(1, "mv -r mr://lab/a/ ~b/");
+      Map<String, String> moved = shell.read("~b/");
+      assertThat(moved).isNotEmpty().allSatisfy((key, _) -> assertThat(key).doesNotStartWith("2/"));
+      assertThat(listed(shell.lab, "a/")).hasSize(FILES - moved.size());
+
+      shell.run(1, "rm -r mr://lab/a/");
+      assertThat(listed(shell.lab, "a/2/")).hasSize(100);
+    }
+  }
+
+  private static List<Listed> listed(Lab lab, String prefix) {
+    return lab.node().files().list(ListRequest.all(Lab.LAB, prefix)).entries();
+  }
+
+  @Test
+  void aMoveRemovesSourcesThatTheTargetAlreadyHas(@TempDir Path folder) throws Exception {
+    try (var shell = new EachShell(folder)) {
+      shell.write("~a/same", "text");
+      shell.run(0, "cp -r ~a/ ~b/");
+
+      shell.run(0, "mv -r ~a/ ~b/");
+
+      assertThat(shell.read("~a/")).isEmpty();
+      assertThat(shell.read("~b/")).isEqualTo(Map.of("same", "text"));
     }
   }
 

@@ -105,7 +105,7 @@ final class Sync {
           new FolderUpload(session, uploads, report, settings, comparator(verified))
               .run(first, target.bucket(), target.prefix(), drives::recordFile);
       if (mayDelete(report.failures())) {
-        var extras = new ExtraFiles(files, target, session.stop(), session::printNotice);
+        var extras = new ExtraFiles(files.batching(), target, session.stop(), session::printNotice);
         try (Parallel parallel = new Parallel(session.stop())) {
           extras.find(
               tree(source, links),
@@ -116,7 +116,7 @@ final class Sync {
                 if ((!drives.isOnAbsentDrive(path) || allowMissingDrive)
                     && (extra.folderMarker() || deletable.contains(path))) {
                   drives.confirmMissing(path);
-                  parallel.start(/* sizeBytes= */ 0, () -> remove(extras, extra, report));
+                  parallel.startBatched(/* sizeBytes= */ 0, () -> remove(extras, extra, report));
                 }
               });
           parallel.finish();

@@ -112,7 +112,7 @@ public final class MissingFiles {
 
   /// Deletes the watcher's own uploads that no longer exist locally, or holds them.
   void delete(Connection store, Consumer<String> notices) {
-    var extras = new ExtraFiles(store.files(), options.target(), store.stop(), notices);
+    var extras = new ExtraFiles(store.files().batching(), options.target(), store.stop(), notices);
     List<Content> present = new ArrayList<>();
     Map<String, Listed> storedOnly = new HashMap<>();
     extras.find(
@@ -135,7 +135,8 @@ public final class MissingFiles {
     try (Parallel parallel = new Parallel(store.stop())) {
       storedOnly
           .values()
-          .forEach(it -> parallel.start(/* sizeBytes= */ 0, () -> delete(extras, it, store)));
+          .forEach(
+              it -> parallel.startBatched(/* sizeBytes= */ 0, () -> delete(extras, it, store)));
       parallel.finish();
     }
     storedOnly.keySet().forEach(path -> files.apply(path, FileEvent.Plain.DELETED));
