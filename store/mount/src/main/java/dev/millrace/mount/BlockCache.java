@@ -321,7 +321,7 @@ public final class BlockCache {
     }
   }
 
-  private static MillraceException endedEarly() {
+  static MillraceException endedEarly() {
     return new MillraceException(
         ErrorCode.IO_ERROR, "stored file: fewer bytes were received than requested: read it again");
   }

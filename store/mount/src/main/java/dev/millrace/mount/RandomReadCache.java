@@ -3,6 +3,7 @@ package dev.millrace.mount;
 import static dev.millrace.mount.BlockCache.BLOCK_BYTES;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.BlockOutput;
 import java.io.OutputStream;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// the same blocks again, it saves them outside the heap until it is closed. Nothing is evicted:
 /// when the memory has been used up, further blocks are read as before.
 ///
+/// A request to the store costs more than the bytes of one block, so a reader that has already
+/// touched much of its file fetches several adjacent blocks at a time.
+///
 /// Pushing blocks with `FUSE_NOTIFY_STORE` would wait uninterruptibly for locked pages, so a worker
 /// that was killed at that moment could never exit.
 public final class RandomReadCache {
@@ -32,6 +36,10 @@ public final class RandomReadCache {
   private static final int MIN_REPEATS = 16;
 
   private static final int FETCHES_PER_REPEAT = 8;
+
+  /// The blocks of a large extent. A reader gets such extents if it has fetched at least one in
+  /// this many of the file's blocks, which bounds what it may fetch in vain.
+  private static final int LARGE_EXTENT_BLOCKS = 8;
 
   /// Memory is taken in slabs of this many blocks.
   private static final int SLAB_BLOCKS = 64;
@@ -52,6 +60,46 @@ public final class RandomReadCache {
     return new Reader(sizeBytes, source);
   }
 
+  /// The memory for one or more adjacent blocks, which the first read fills.
+  private static final class Extent {
+    private final long offset;
+    private final MemorySegment memory;
+
+    @GuardedBy("this")
+    private boolean filled;
+
+    Extent(long offset, MemorySegment memory) {
+      this.offset = offset;
+      this.memory = memory;
+    }
+
+    /// Copies the bytes from the file offset `at` on, until `target` is full or this extent ends.
+    void read(ByteBuffer target, long at, BlockCache.Source source) {
+      fill(source);
+      long length = Math.min(target.remaining(), offset + memory.byteSize() - at);
+      target.put(memory.asSlice(at - offset, length).asByteBuffer());
+    }
+
+    private synchronized void fill(BlockCache.Source source) {
+      if (filled) {
+        return;
+      }
+      ByteBuffer buffer = memory.asByteBuffer();
+      var sink =
+          new BlockOutput() {
+            @Override
+            public void write(byte[] bytes, int from, int length) {
+              buffer.put(bytes, from, length);
+            }
+          };
+      source.transferTo(offset, memory.byteSize(), sink);
+      if (buffer.hasRemaining()) {
+        throw BlockCache.endedEarly();
+      }
+      filled = true;
+    }
+  }
+
   private final class Reader implements FileTree.Handle {
     private final long sizeBytes;
     private final BlockCache.Source source;
@@ -68,7 +116,11 @@ public final class RandomReadCache {
     private long repeats;
 
     @GuardedBy("this")
-    private final Map<Long, MemorySegment> saved = new HashMap<>();
+    private final Map<Long, Extent> extentsByOffset = new HashMap<>();
+
+    /// The size of all extents, which is chosen when saving starts.
+    @GuardedBy("this")
+    private long extentBytes;
 
     /// Owns the slabs. It is created when saving starts.
     @GuardedBy("this")
@@ -111,16 +163,17 @@ public final class RandomReadCache {
         return;
       }
       try {
-        for (long at = offset; target.hasRemaining() && at < sizeBytes; ) {
-          Optional<MemorySegment> block = savedBlock(at / BLOCK_BYTES);
-          if (block.isEmpty()) {
+        // The file offset that corresponds to position 0 of `target`.
+        long start = offset - target.position();
+        for (long at = offset;
+            target.hasRemaining() && at < sizeBytes;
+            at = start + target.position()) {
+          Optional<Extent> extent = extentAt(at);
+          if (extent.isEmpty()) {
             blocks.read(target, at);
             return;
           }
-          long from = at % BLOCK_BYTES;
-          long length = Math.min(target.remaining(), block.get().byteSize() - from);
-          target.put(block.get().asSlice(from, length).asByteBuffer());
-          at += length;
+          extent.get().read(target, at, source);
         }
       } finally {
         endUsingSlabs();
@@ -134,7 +187,11 @@ public final class RandomReadCache {
       if (closed || (arena == null && !worthwhile)) {
         return false;
       }
-      arena = arena == null ? Arena.ofShared() : arena;
+      if (arena == null) {
+        arena = Arena.ofShared();
+        long largeBytes = (long) LARGE_EXTENT_BLOCKS * BLOCK_BYTES;
+        extentBytes = fetched.cardinality() * largeBytes >= sizeBytes ? largeBytes : BLOCK_BYTES;
+      }
       users++;
       return true;
     }
@@ -144,23 +201,15 @@ public final class RandomReadCache {
       freeIfUnused();
     }
 
-    /// Returns a block, which is first fetched and saved if necessary. The result is empty if there
-    /// is no memory for it.
-    private Optional<MemorySegment> savedBlock(long index) {
-      MemorySegment block;
-      synchronized (this) {
-        block = saved.get(index);
-        if (block != null || !hasSpace()) {
-          return Optional.ofNullable(block);
-        }
-        block = restOfSlab.asSlice(0, Math.min(BLOCK_BYTES, sizeBytes - index * BLOCK_BYTES));
-        restOfSlab = restOfSlab.asSlice(BLOCK_BYTES);
+    /// Returns the extent that holds a file offset, or empty if there is no memory for it.
+    private synchronized Optional<Extent> extentAt(long at) {
+      long first = at - at % extentBytes;
+      if (!extentsByOffset.containsKey(first) && hasSpace()) {
+        MemorySegment memory = restOfSlab.asSlice(0, Math.min(extentBytes, sizeBytes - first));
+        extentsByOffset.put(first, new Extent(first, memory));
+        restOfSlab = restOfSlab.asSlice(extentBytes);
       }
-      blocks.read(block.asByteBuffer(), index * BLOCK_BYTES);
-      synchronized (this) {
-        saved.put(index, block);
-      }
-      return Optional.of(block);
+      return Optional.ofNullable(extentsByOffset.get(first));
     }
 
     @GuardedBy("this")

@@ -3,11 +3,14 @@ package dev.millrace.mount;
 import static dev.millrace.base.ByteUnits.MIB;
 import static dev.millrace.mount.BlockCache.BLOCK_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -32,12 +35,16 @@ final class RandomReadCacheTest {
         file.length,
         (offset, length, sink) -> {
           fetchedBytes.addAndGet(length);
-          try {
-            sink.write(file, (int) offset, (int) length);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
+          write(sink, file, offset, length);
         });
+  }
+
+  private static void write(OutputStream sink, byte[] bytes, long offset, long length) {
+    try {
+      sink.write(bytes, (int) offset, (int) length);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// Returns how many times the file's size was fetched.
@@ -62,6 +69,50 @@ final class RandomReadCacheTest {
   void smallRandomReadsStopFetchingTheSameBlocks() {
     try (var reader = open(cache(16 * MIB))) {
       assertThat(readAtRandom(reader)).isLessThan(3);
+    }
+  }
+
+  @Test
+  void aReaderOfMuchOfItsFileFetchesSeveralBlocksAtATime() {
+    assertThat(fetchSizeAfterRepeats(/* fileBlocks= */ 160)).isEqualTo(8L * BLOCK_BYTES);
+  }
+
+  @Test
+  void aReaderOfFewScatteredBlocksFetchesOnlyThose() {
+    assertThat(fetchSizeAfterRepeats(/* fileBlocks= */ 10_000)).isEqualTo(BLOCK_BYTES);
+  }
+
+  /// Reads 20 scattered blocks twice, and returns the size of the last fetch.
+  private static long fetchSizeAfterRepeats(int fileBlocks) {
+    var lastSize = new AtomicLong();
+    BlockCache.Source zeros =
+        (_, length, sink) -> {
+          lastSize.set(length);
+          write(sink, new byte[(int) length], 0, length);
+        };
+    try (var reader = cache(16 * MIB).open((long) fileBlocks * BLOCK_BYTES, zeros)) {
+      for (int i = 0; i < 40; i++) {
+        reader.read(ByteBuffer.allocate(1), i % 20 * 8L * BLOCK_BYTES);
+      }
+    }
+    return lastSize.get();
+  }
+
+  @Test
+  void anIncompleteFetchFailsAndIsRepeated() {
+    var cutsOff = new AtomicBoolean(true);
+    BlockCache.Source source =
+        (offset, length, sink) ->
+            write(sink, file, offset, length >= MIB && cutsOff.get() ? length - 1 : length);
+    try (var reader = cache(16 * MIB).open(file.length, source)) {
+      assertThatThrownBy(() ->
+              IntStream.range(0, 40)
+                  .forEach(i -> reader.read(ByteBuffer.allocate(1), i % 13 * 8L * BLOCK_BYTES)))
+          .hasMessageContaining("fewer bytes");
+
+      cutsOff.set(false);
+
+      var _ = readAtRandom(reader);
     }
   }
 
