@@ -11,6 +11,7 @@ import dev.millrace.content.EncryptedContentStore;
 import dev.millrace.erase.EraseParts;
 import dev.millrace.erase.PendingErasures;
 import dev.millrace.erase.ShippedFolders;
+import dev.millrace.facade.Migrations;
 import dev.millrace.files.retention.Expiry;
 import dev.millrace.files.retention.LifecycleExpiry;
 import dev.millrace.files.uploads.UploadExpiry;
@@ -29,7 +30,6 @@ import dev.millrace.records.audit.Audit;
 import dev.millrace.records.audit.AuditChain;
 import dev.millrace.records.audit.AuditExpiry;
 import dev.millrace.recovery.CatalogCopier;
-import dev.millrace.rights.quotas.StoredQuotas;
 import dev.millrace.rules.RuleRecords;
 import dev.millrace.storage.maintenance.GarbageCollector;
 import dev.millrace.storage.maintenance.Maintenance;
@@ -56,6 +56,8 @@ import org.slf4j.LoggerFactory;
 /// of maintenance therefore runs at shutdown, when no client reads or writes any more.
 final class NodeMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMaintenance.class);
+
+  private static final Duration MAX_MIGRATION_WAIT = Duration.ofSeconds(3);
 
   /// The parts that need maintenance.
   ///
@@ -98,6 +100,13 @@ final class NodeMaintenance {
 
   Scrubber scrubber() {
     return scrubber;
+  }
+
+  /// Upgrades old data before the store is used. What doesn't fit into [#MAX_MIGRATION_WAIT], or
+  /// fails, continues in the background.
+  void migrate() {
+    duties.runOnce(
+        Duty.MIGRATIONS, () -> new Migrations(parts.catalog(), clock).runFor(MAX_MIGRATION_WAIT));
   }
 
   /// Starts the threads.
@@ -154,9 +163,8 @@ final class NodeMaintenance {
         duties.start(
             Duty.LIFECYCLE, new LifecycleExpiry(catalog, time, ids, Duty.lifecycleDay())::step),
         duties.startOnCatalogChange(
-            Duty.JOB_INDEX, new JobCleanup(catalog, time, config.keepResults())::indexJobs),
+            Duty.MIGRATIONS, new Migrations(catalog, duties.clock())::finish),
         duties.startOnCatalogChange(Duty.AUDIT_CHAIN, new AuditChain(new Records(catalog))::extend),
-        duties.startOnCatalogChange(Duty.QUOTA_COUNT, new StoredQuotas(catalog)::finishCounting),
         duties.startOnCatalogChange(Duty.COLUMNAR_COPIES, new ColumnarCopyCleanup(catalog)::step),
         duties.start(Duty.EXPIRY, () -> expire(catalog, time, config, ids)),
         duties.start(
@@ -231,10 +239,7 @@ final class NodeMaintenance {
   private void finishRound(SoleWriter soleWriter, Catalog directCatalog) {
     boolean daily = parts.time().isDailyCleanupDue();
     boolean changed = daily || parts.catalog().changeCount() > 0;
-    runIf(
-        daily,
-        Duty.JOB_INDEX,
-        new JobCleanup(directCatalog, parts.time(), config.keepResults())::indexJobs);
+    runIf(daily, Duty.MIGRATIONS, new Migrations(directCatalog, clock)::finish);
     boolean retentionSucceeded =
         runIf(
             daily, Duty.RETENTION, () -> applyRetention(directCatalog, parts.time(), config, ids));

@@ -54,14 +54,6 @@ public final class JobCleanup {
   /// The number of file versions and job records that one cleanup pass removed.
   public record Removed(int versions, int jobs) {}
 
-  /// Completes the catalog's index of jobs, in short steps. Only a catalog from release 0.2 or
-  /// earlier needs this. The `CountJobs` query returns empty until the index is complete.
-  public void indexJobs() {
-    while (catalog.query(new CatalogQuery.CountJobs(Optional.empty())).isEmpty()) {
-      catalog.execute(new CatalogCommand.IndexJobs());
-    }
-  }
-
   /// Runs one cleanup pass. It first deletes the expired files in `JOB_DATA_BUCKETS`, except those
   /// that unfinished jobs use. It then deletes the records of old jobs whose results no longer
   /// exist.

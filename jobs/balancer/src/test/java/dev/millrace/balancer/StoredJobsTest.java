@@ -40,7 +40,7 @@ final class StoredJobsTest {
   private static final class WatchedCatalog implements Catalog {
     private final MemoryCatalog inner;
     private int jobsRead;
-    private int missingSteps;
+    private boolean indexing;
 
     WatchedCatalog(MemoryCatalog inner) {
       this.inner = inner;
@@ -48,7 +48,6 @@ final class StoredJobsTest {
 
     @Override
     public <R> R execute(CatalogCommand<R> command) {
-      missingSteps -= command instanceof CatalogCommand.IndexJobs ? 1 : 0;
       return inner.execute(command);
     }
 
@@ -57,9 +56,9 @@ final class StoredJobsTest {
     public <R> R query(CatalogQuery<R> query) {
       Object answer =
           switch (query) {
-            case CatalogQuery.FindJobs find when missingSteps > 0 ->
+            case CatalogQuery.FindJobs find when indexing ->
                 inner.query(new CatalogQuery.ListJobs(find.before(), find.limit()));
-            case CatalogQuery.CountJobs _ when missingSteps > 0 -> Optional.empty();
+            case CatalogQuery.CountJobs _ when indexing -> Optional.empty();
             default -> inner.query(query);
           };
       if (answer instanceof Page<?> page) {
@@ -128,11 +127,11 @@ final class StoredJobsTest {
   }
 
   @Test
-  void aCatalogWithoutTheIndexGivesTheSameAnswersUntilItHasOne() {
+  void aCatalogWithoutTheIndexGivesTheSameAnswers() {
     JobId first = accept("anna");
     finishMany();
     JobId second = cancelled("anna");
-    catalog.missingSteps = 3;
+    catalog.indexing = true;
     StoredJobs stored = new StoredJobs(catalog);
 
     assertThat(stored.unfinished().map(Job::id)).containsExactly(first);
@@ -141,8 +140,5 @@ final class StoredJobsTest {
     assertThat(stored.page(OF_ANNA, Optional.of(second), 1).map(Job::id))
         .isEqualTo(new Page<>(List.of(first), true));
     assertThat(stored.count(OF_ANNA.owner())).isEqualTo(new JobCounts(1, 0, 0, 0, 1));
-
-    new JobCleanup(catalog, Clock.system(), Duration.ZERO).indexJobs();
-    assertThat(catalog.missingSteps).isZero();
   }
 }

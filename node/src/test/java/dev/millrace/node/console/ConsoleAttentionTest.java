@@ -29,6 +29,7 @@ import dev.millrace.cluster.alert.Mail;
 import dev.millrace.cluster.alert.Webhook;
 import dev.millrace.cluster.alert.WebhookFormat;
 import dev.millrace.facade.FrontendService;
+import dev.millrace.facade.Migrations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.KeyScope;
@@ -316,7 +317,7 @@ final class ConsoleAttentionTest {
   }
 
   @Test
-  void theDutyEntersTheAnalysesOfAnEarlierRelease() {
+  void aMigrationEntersTheAnalysesOfAnEarlierRelease() {
     ConsoleUser jan = console.add("jan", Role.USER);
     console.put("jan", "night.csv", night(59));
     jan.post("/analyses/jan/start", "file", "night.csv");
@@ -328,7 +329,8 @@ final class ConsoleAttentionTest {
         .change(
             RecordChange.put("analysis", stored.key(), Bytes.copyOf(earlier)),
             RecordChange.delete("analysis-of-file", "#reviewed"));
-    assertThat(names(jan)).isEmpty();
+
+    new Migrations(console.node().catalog(), Clock.system()).finish();
     reviewer(console.node().catalog()).step();
     assertThat(names(jan)).containsExactly("night.csv");
   }

@@ -377,7 +377,7 @@ public final class AnalysisRecords {
             .toList();
     byFile
         .index()
-        .findWithoutBuilding(terms, PAGE_SIZE)
+        .findIndexed(terms, PAGE_SIZE)
         .filter(row -> !row.value().job().equals(started.job()))
         .forEach(row -> {
           var _ = byFile.tryUpdate(row, row.value().with(Review.CLOSED));

@@ -16,6 +16,7 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.FileIndex;
+import dev.millrace.records.Migration;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.UncheckedVersionLookup;
@@ -71,6 +72,10 @@ public final class FileAnalyses {
     return index;
   }
 
+  public Migration indexMigration() {
+    return index.migration();
+  }
+
   /// Returns whether [#within] might find anything. This is a cheap check that parses no JSON.
   public static boolean mayExist(Records records, KeyScope scope) {
     return FileIndex.mayFind(records, StoredAnalysis.KIND, StoredAnalysis.BY_FILE, scope);
@@ -105,6 +110,7 @@ public final class FileAnalyses {
   /// Stores a record, and returns the one that it replaces.
   Optional<StoredAnalysis> put(StoredAnalysis analysis) {
     StoredAnalysis withTags = withContentTags(analysis);
+    index.markBuiltIfEmpty();
     return Records.retrying(() -> {
       Optional<Row<StoredAnalysis>> earlier = records.get(StoredAnalysis.KIND, withTags.key());
       records.change(index.write(earlier, withTags.key(), withTags));

@@ -53,7 +53,7 @@ public record FindingMessages(
     List<StoredAnalysis> due = new ArrayList<>();
     analyses
         .index()
-        .findWithoutBuilding(List.of(StoredAnalysis.MESSAGE_DUE_TERM), MAX_INDEX_ENTRIES)
+        .findIndexed(List.of(StoredAnalysis.MESSAGE_DUE_TERM), MAX_INDEX_ENTRIES)
         .filter(row -> !message(row.value()).sent().contains(channelName))
         .limit(MAX_FINDINGS_PER_CALL)
         .forEach(row -> {
@@ -120,8 +120,7 @@ public record FindingMessages(
       Optional<Row<StoredAnalysis>> row =
           analyses
               .index()
-              .findWithoutBuilding(
-                  List.of(StoredAnalysis.jobTerm(analysis.job())), /* maxEntries= */ 1)
+              .findIndexed(List.of(StoredAnalysis.jobTerm(analysis.job())), /* maxEntries= */ 1)
               .filter(it -> it.value().review().orElseThrow().isMessageDue())
               .findAny();
       row.map(Row::value)

@@ -11,10 +11,9 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Millrace;
 import dev.millrace.model.JobState;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.duty.DutyRun;
-import dev.millrace.records.FileIndex;
+import dev.millrace.records.Migration;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import java.time.Duration;
@@ -42,10 +41,6 @@ public final class Reviewer {
   /// The maximum number of records that one step reads.
   private static final int STEP_RECORDS = 200;
 
-  /// The key of a marker entry in the index. The entry exists once every analysis from an earlier
-  /// release has been given a review.
-  private static final String BACKFILL_DONE_KEY = "#reviewed";
-
   private static final int TEXT_CHARACTERS = 400;
 
   private final Records records;
@@ -54,11 +49,8 @@ public final class Reviewer {
   private final Supplier<Optional<String>> publicUrl;
   private final Clock clock;
 
-  /// The cursors from which the next step continues, for pending analyses and for analyses from
-  /// earlier releases.
+  /// The cursor from which the next step continues.
   private volatile Optional<String> pendingCursor = Optional.empty();
-
-  private volatile Optional<String> backfillCursor = Optional.empty();
 
   /// @param engine the engine, without permission checks
   /// @param publicUrl this gateway's URL; empty while it isn't listening
@@ -78,16 +70,13 @@ public final class Reviewer {
       DutyRun.idleUntilCatalogChanges();
       return;
     }
-    if (!records.any(StoredAnalysis.BY_FILE, BACKFILL_DONE_KEY)) {
-      backfillReviews();
-    }
     var page =
         records.list(
             StoredAnalysis.BY_FILE,
             StoredAnalysis.openReviewTermPrefix(Status.PENDING),
             pendingCursor,
             STEP_RECORDS);
-    pendingCursor = next(page);
+    pendingCursor = page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key());
     for (String key : page.entries().stream().map(it -> it.value().key()).distinct().toList()) {
       try {
         records
@@ -101,35 +90,23 @@ public final class Reviewer {
     }
   }
 
-  /// Adds a review to the next page of analyses from releases that had no reviews. Recent analyses
-  /// become pending, and older ones are closed.
-  private void backfillReviews() {
-    var page = records.list(StoredAnalysis.KIND, "", backfillCursor, STEP_RECORDS);
-    boolean allStored = true;
-    for (Row<StoredAnalysis> row : page.entries()) {
-      if (row.value().review().isEmpty()) {
-        allStored &=
-            analyses.tryUpdate(
-                row, row.value().with(isRecent(row.value()) ? Review.PENDING : Review.CLOSED));
-      }
-    }
-    // An update fails if the record was changed concurrently or the disks are full. The cursor then
-    // stays, so that the next step repeats this page.
-    if (allStored) {
-      backfillCursor = next(page);
-      if (page.last()) {
-        records.change(StoredAnalysis.BY_FILE.put(BACKFILL_DONE_KEY, new FileIndex.Entry("")));
-      }
-    }
-  }
-
-  /// Returns the cursor for the following page, or empty to start from the beginning again.
-  private static Optional<String> next(Page<? extends Row<?>> page) {
-    return page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key());
+  /// Gives a review to the analyses from releases that had none. Recent analyses become pending,
+  /// and older ones are closed.
+  public static Migration reviewMigration(Catalog catalog, Clock clock) {
+    return new FileAnalyses(catalog)
+        .index()
+        .migration(
+            "reviews",
+            "#reviewed",
+            analysis ->
+                analysis.review().isPresent()
+                    ? Optional.empty()
+                    : Optional.of(
+                        analysis.with(isRecent(analysis, clock) ? Review.PENDING : Review.CLOSED)));
   }
 
   /// Whether the analysis started within the last 30 days.
-  private boolean isRecent(StoredAnalysis analysis) {
+  private static boolean isRecent(StoredAnalysis analysis, Clock clock) {
     return clock.currentMillis() - analysis.startedMillis() < MAX_RECENT_AGE.toMillis();
   }
 
@@ -157,7 +134,7 @@ public final class Reviewer {
   /// Closes the review of an analysis whose result has been deleted, unless the analysis is recent.
   /// A recent result may still be restored from the trash.
   void closeIfOld(Row<StoredAnalysis> row) {
-    if (!isRecent(row.value())) {
+    if (!isRecent(row.value(), clock)) {
       var _ = analyses.tryUpdate(row, row.value().with(Review.CLOSED));
     }
   }

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
 /// A caller sees a finding if they may read its result or its recording. This class reads only the
 /// index entries for the caller's folders, and checks each one against the current permissions and
 /// files. An index is searched by the prefix of a *term*, such as a status followed by a path.
-/// `findWithoutBuilding` does so without first building any missing parts of the index.
+/// `findIndexed` does so without ever reading all records.
 ///
 /// @param reviewer reads an analysis's report, and updates its review accordingly
 /// @param byRecording decides whether a caller may read an analysis because they may read its
@@ -144,7 +144,7 @@ public record UnreviewedAnalyses(
         /* hasAnalyses= */ !found.isEmpty()
             || analyses
                 .index()
-                .findWithoutBuilding(readableFolders(caller).toList(), MAX_LISTED)
+                .findIndexed(readableFolders(caller).toList(), MAX_LISTED)
                 .findAny()
                 .isPresent());
   }
@@ -174,7 +174,7 @@ public record UnreviewedAnalyses(
   private Stream<Row<StoredAnalysis>> openAnalyses(Caller caller, Status status) {
     return analyses
         .index()
-        .findWithoutBuilding(
+        .findIndexed(
             readableFolders(caller)
                 .map(folder -> StoredAnalysis.openReviewTermPrefix(status) + folder)
                 .toList(),
@@ -213,7 +213,7 @@ public record UnreviewedAnalyses(
     // 5. The caller may see it.
     return analyses
         .index()
-        .findWithoutBuilding(List.of(FileIndex.term(analysis.input(0))), MAX_LISTED)
+        .findIndexed(List.of(FileIndex.term(analysis.input(0))), MAX_LISTED)
         .filter(row -> row.value().recordingId().equals(analysis.recordingId()))
         .filter(row ->
             row.value()
@@ -271,7 +271,7 @@ public record UnreviewedAnalyses(
   private Optional<Row<StoredAnalysis>> find(Caller caller, JobId job) {
     return analyses
         .index()
-        .findWithoutBuilding(List.of(StoredAnalysis.jobTerm(job)), /* maxEntries= */ 1)
+        .findIndexed(List.of(StoredAnalysis.jobTerm(job)), /* maxEntries= */ 1)
         .filter(row -> isShown(caller, row))
         .findAny();
   }

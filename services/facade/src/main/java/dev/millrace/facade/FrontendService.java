@@ -234,7 +234,7 @@ public final class FrontendService implements Access, AutoCloseable {
             engine::jobs,
             shared);
     erasures.addTo(handlers);
-    new Quotas(parts.catalog(), accounts::user, s3, audit, parts.clock()).addTo(handlers);
+    new Quotas(parts.catalog(), accounts::user, s3, audit).addTo(handlers);
     this.volunteers = new VolunteerAdmin(parts.catalog(), audit, publicUrl, parts.clock(), random);
     volunteers.addTo(handlers);
   }

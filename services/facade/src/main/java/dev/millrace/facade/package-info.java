@@ -9,6 +9,7 @@
 ///
 /// Features keep their state in general records, whose kinds must all be listed in [StoredKinds].
 /// [RestoredAccess] uses that list to keep a restored catalog from reviving revoked access.
+/// [Migrations] lists the upgrades of data that earlier releases stored.
 @NullMarked
 package dev.millrace.facade;
 

@@ -90,7 +90,7 @@ public final class FilesGateway implements Access {
         new Guard(
             store, catalog, audit, store.ids, accounts::mayDeny, accounts.disabledCapabilities());
     s3 = new S3Guard(this, accounts, rules, new NoBucketEvents(), audit, clock);
-    new Quotas(catalog, accounts::user, s3, audit, clock).addTo(handlers);
+    new Quotas(catalog, accounts::user, s3, audit).addTo(handlers);
     var shared =
         new Links(
             new Links.Parts(

@@ -2,11 +2,10 @@ package dev.millrace.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.model.ContentTag;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Sha256;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.RecordChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +23,7 @@ import java.util.stream.Stream;
 /// entry per term, whose key is the term followed by a hash of the record's key. A search lists the
 /// entries by prefix, and checks each hit against its record, so stale entries are harmless.
 ///
-/// Release 0.2 wrote no entries, so the index is built by the first search.
+/// Release 0.2 wrote no entries. Until [#migration] has added them, a search reads all records.
 ///
 /// @param kind the kind of the indexed records
 /// @param entries the kind under which the index entries are stored
@@ -38,6 +37,8 @@ public record FileIndex<T extends Record>(
     UnaryOperator<T> completed) {
   /// The key of the marker entry that says that the index is complete. No term starts with it.
   private static final String BUILT_MARKER = "!";
+
+  private static final int MIGRATION_STEP_RECORDS = 200;
 
   /// How many records are indexed concurrently. Concurrent changes share a catalog commit.
   private static final int CONCURRENT_REINDEXES = 32;
@@ -71,6 +72,13 @@ public record FileIndex<T extends Record>(
         : records.any(kind, "");
   }
 
+  /// Call this before adding a record, so that a new store needs no [#migration].
+  public void markBuiltIfEmpty() {
+    if (!records.any(entries, BUILT_MARKER) && !records.any(kind, "")) {
+      records.change(entries.put(BUILT_MARKER, new Entry("")));
+    }
+  }
+
   /// Returns the changes that write a record and its index entries.
   ///
   /// @param before the record to replace, if any. It is deleted with its entries, and may have
@@ -98,14 +106,9 @@ public record FileIndex<T extends Record>(
     return terms.apply(value).stream().map(term -> term + hash);
   }
 
-  /// Finds the records that have a term starting with one of these prefixes. It builds the index
-  /// first if necessary, and reads all records if the index can't be built.
+  /// Finds the records that have a term starting with one of these prefixes.
   public List<Row<T>> find(List<String> prefixes) {
-    if (!records.any(kind, "")) {
-      return List.of();
-    }
-    // If there is no index and none can be built, scan all records.
-    if (!records.any(entries, BUILT_MARKER) && !build()) {
+    if (!records.any(entries, BUILT_MARKER)) {
       return records.stream(kind, "")
           .map(this::complete)
           .filter(row -> prefixes.stream().anyMatch(it -> matches(row, it)))
@@ -123,10 +126,10 @@ public record FileIndex<T extends Record>(
         .toList();
   }
 
-  /// Finds records without building the index first. This misses records that have no entries, so
+  /// Finds records only through their index entries. This misses records that have no entries, so
   /// use it only for terms that records have never had without being indexed. The stream reads
   /// records lazily, and ends after `maxEntries` index entries.
-  public Stream<Row<T>> findWithoutBuilding(List<String> prefixes, int maxEntries) {
+  public Stream<Row<T>> findIndexed(List<String> prefixes, int maxEntries) {
     return prefixes.stream()
         .flatMap(prefix -> records.stream(entries, prefix))
         .limit(maxEntries)
@@ -144,24 +147,40 @@ public record FileIndex<T extends Record>(
     return terms.apply(row.value()).stream().anyMatch(term -> term.startsWith(prefix));
   }
 
-  /// Builds the index. Returns false if the disk is full.
-  private boolean build() {
-    return Failures.tolerating(
-        ErrorCode.DISK_FULL,
-        () -> {
-          records.stream(kind, "")
+  /// Gives every record its index entries.
+  public Migration migration() {
+    return migration(entries.name(), BUILT_MARKER, value -> Optional.of(completed.apply(value)));
+  }
+
+  /// Creates a migration that rewrites records together with their index entries.
+  ///
+  /// @param marker the key of the index entry that says that the migration has finished. No term
+  ///   may start with it
+  /// @param upgrade returns a record's new value, or empty to leave it alone
+  public Migration migration(String name, String marker, Function<T, Optional<T>> upgrade) {
+    return new Migration(
+        name,
+        () -> !records.any(entries, marker) && records.any(kind, ""),
+        cursor -> {
+          Page<Row<T>> page = records.list(kind, "", cursor, MIGRATION_STEP_RECORDS);
+          page.entries().stream()
               .gather(
                   Gatherers.mapConcurrent(
-                      CONCURRENT_REINDEXES, row -> Records.retrying(() -> reindex(row.key()))))
+                      CONCURRENT_REINDEXES,
+                      row -> Records.retrying(() -> rewrite(row.key(), upgrade))))
               .forEach(_ -> {});
-          records.change(entries.put(BUILT_MARKER, new Entry("")));
+          if (!page.last()) {
+            return Optional.of(page.entries().getLast().key());
+          }
+          records.change(entries.put(marker, new Entry("")));
+          return Optional.empty();
         });
   }
 
   /// Rewrites a record together with its index entries, unless it has been deleted meanwhile.
-  private Optional<Row<T>> reindex(String key) {
+  private Optional<Row<T>> rewrite(String key, Function<T, Optional<T>> upgrade) {
     Optional<Row<T>> row = records.get(kind, key);
-    row.ifPresent(it -> records.change(write(row, key, completed.apply(it.value()))));
+    row.map(Row::value).flatMap(upgrade).ifPresent(it -> records.change(write(row, key, it)));
     return row;
   }
 }

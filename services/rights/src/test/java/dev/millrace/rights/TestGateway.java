@@ -95,7 +95,7 @@ public final class TestGateway implements Access {
     Imports.addTo(handlers, caller -> guard.files(caller).objects());
     new ImportedVersions(store.catalog, guard::files, audit).addTo(handlers);
     new ImportedSettings(this, s3, rules, records).addTo(handlers);
-    new Quotas(store.catalog, accounts::user, s3, audit, store.clock).addTo(handlers);
+    new Quotas(store.catalog, accounts::user, s3, audit).addTo(handlers);
     volunteers =
         new VolunteerAdmin(store.catalog, audit, () -> store.publicUrl, store.clock, random);
     volunteers.addTo(handlers);

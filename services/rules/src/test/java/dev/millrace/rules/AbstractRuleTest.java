@@ -244,7 +244,7 @@ abstract class AbstractRuleTest {
   }
 
   final void limit(Optional<Long> bytes, Optional<Long> files) {
-    new StoredQuotas(store.catalog).finishCounting();
+    new StoredQuotas(store.catalog).usageMigration().finish();
     store.records.change(
         new QuotaRecords(store.catalog::query)
             .change(QuotaScope.of(bucket), it -> new Quota(bytes, files, it.accountId(), "")));

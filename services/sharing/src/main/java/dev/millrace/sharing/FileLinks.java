@@ -13,6 +13,7 @@ import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.catalog.VacatedLink;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.FileIndex;
+import dev.millrace.records.Migration;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.UncheckedVersionLookup;
@@ -79,6 +80,10 @@ public final class FileLinks {
                     ? List.of()
                     : List.of(FileIndex.term(link.target().scope())),
             UnaryOperator.identity());
+  }
+
+  public Migration indexMigration() {
+    return index.migration();
   }
 
   /// Returns whether [#within] might find anything. This is a cheap check that parses no JSON.
@@ -424,6 +429,7 @@ public final class FileLinks {
 
   /// Returns the record changes that store a new link and its index entries.
   List<RecordChange> changesToCreate(String id, StoredLink link) {
+    index.markBuiltIfEmpty();
     List<RecordChange> changes = new ArrayList<>(index.write(Optional.empty(), id, link));
     changes.add(StoredLink.KIND.create(id, link));
     // A bundle appears only once in the index of its creator's links, as its head.

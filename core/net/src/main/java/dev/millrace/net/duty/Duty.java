@@ -48,8 +48,7 @@ public enum Duty {
   UPLOADS(LEADER, ofHours(1), "deletes abandoned uploads", WAITS_IN_PAUSE),
   ERASURES(LEADER, ofSeconds(5), "finishes interrupted erasures", LONG_STEPS),
   AUDIT_CHAIN(LEADER, ofSeconds(10), "links audit entries into the hash chain"),
-  JOB_INDEX(LEADER, ofSeconds(5), "indexes the jobs of earlier releases"),
-  QUOTA_COUNT(LEADER, ofSeconds(5), "counts the files of earlier releases for quotas"),
+  MIGRATIONS(LEADER, ofSeconds(5), "upgrades the data of earlier releases"),
   /// A *volunteer* is an untrusted PC that contributes CPU time to jobs.
   DOUBTED_RESULTS(LEADER, ofSeconds(10), "finds the results of suspended volunteers"),
   EVENTS(LEADER, ofSeconds(1), "sends the events of buckets", WAITS_IN_PAUSE),

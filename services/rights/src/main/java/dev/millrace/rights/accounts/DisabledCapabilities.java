@@ -123,8 +123,8 @@ public final class DisabledCapabilities implements DestroyCheck {
                     .formatted(it, caller.name())));
   }
 
-  /// Whether a bucket was created by the caller or together with its account. Release 0.2 recorded
-  /// no creators, so a personal bucket from then is recognized by its name and its permissions.
+  /// Whether a bucket was created by the caller or together with its account. A personal bucket
+  /// without a recorded creator is recognized by its name and its permissions.
   private boolean isOwn(Caller caller, BucketName bucket) {
     return new QuotaRecords(catalog::query)
         .quota(QuotaScope.of(bucket))

@@ -1,6 +1,5 @@
 package dev.millrace.rights.quotas;
 
-import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
@@ -28,7 +27,6 @@ import dev.millrace.records.Records;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.wire.catalog.KeptOutput;
 import dev.millrace.wire.catalog.QuotaRecords;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +45,6 @@ import java.util.stream.Stream;
 /// Usage counts are kept up to date as files change. Early releases didn't keep them, so after an
 /// upgrade the existing files must be counted once before quotas can be shown or set.
 public final class Quotas {
-  private static final Duration MAX_COUNTING_TIME = Duration.ofSeconds(3);
   private static final int MAX_SLOTS = 1_000_000;
 
   private final Catalog catalog;
@@ -56,23 +53,17 @@ public final class Quotas {
   private final BiFunction<Caller, Optional<String>, User> users;
   private final S3Access s3;
   private final Audit audit;
-  private final Clock clock;
 
   /// @param users finds an account by name, if the caller may see it. Without a name, it returns
   ///   the caller's own account
   public Quotas(
-      Catalog catalog,
-      BiFunction<Caller, Optional<String>, User> users,
-      S3Access s3,
-      Audit audit,
-      Clock clock) {
+      Catalog catalog, BiFunction<Caller, Optional<String>, User> users, S3Access s3, Audit audit) {
     this.catalog = catalog;
     this.records = new QuotaRecords(catalog::query);
     this.stored = new StoredQuotas(catalog);
     this.users = users;
     this.s3 = s3;
     this.audit = audit;
-    this.clock = clock;
   }
 
   public void addTo(Handlers handlers) {
@@ -181,14 +172,16 @@ public final class Quotas {
   }
 
   /// Returns an account's usage and limits, and the buckets that it created. The account's stored
-  /// usage includes only the buckets whose creator is recorded, so its legacy buckets are added.
+  /// usage includes only the buckets whose creator is recorded, so its other buckets are added.
   private AccountUsage ofAccount(User user) {
     requireCounted();
     QuotaScope scope = QuotaScope.ofAccount(user.id());
-    List<BucketName> legacy = legacyBuckets(user);
+    List<BucketName> unrecorded = unrecordedBuckets(user);
     long usedBytes =
         records.use(scope).bytes()
-            + legacy.stream().mapToLong(bucket -> records.use(QuotaScope.of(bucket)).bytes()).sum();
+            + unrecorded.stream()
+                .mapToLong(bucket -> records.use(QuotaScope.of(bucket)).bytes())
+                .sum();
     Stream<BucketName> recordedBuckets =
         stored.quotas().entrySet().stream()
             .filter(it -> it.getValue().accountId().equals(user.id()))
@@ -198,7 +191,7 @@ public final class Quotas {
         usedBytes,
         records.quota(scope).bytes(),
         records.slots(user.id()),
-        Stream.concat(recordedBuckets, legacy.stream()).sorted().toList(),
+        Stream.concat(recordedBuckets, unrecorded.stream()).sorted().toList(),
         keptBytes(keptOutput(), it -> it.ownerId().equals(user.id())));
   }
 
@@ -209,9 +202,9 @@ public final class Quotas {
           "slots: not valid: use a number from 1 to " + MAX_SLOTS + ", or none");
     }
     requireCounted();
-    // Record the account as the creator of its legacy buckets, so that they count towards its
+    // Record the account as the creator of its other buckets, so that they count towards its
     // quota.
-    legacyBuckets(user).forEach(bucket -> stored.recordCreator(bucket, user.id()));
+    unrecordedBuckets(user).forEach(bucket -> stored.recordCreator(bucket, user.id()));
     change(() ->
         List.of(
             records.change(
@@ -235,11 +228,11 @@ public final class Quotas {
     return ofAccount(user);
   }
 
-  /// Finds the account's *legacy* buckets. These date from release 0.2, which didn't record who
-  /// created a bucket. The candidates are the buckets that have no recorded creator, and on which
+  /// Finds the account's buckets that have no recorded creator: those of release 0.2, and those
+  /// that were created with the home's administrator token. The candidates are the buckets on which
   /// the account has bucket-wide permissions. A candidate belongs to the account if it has the
   /// account's name, or if the account created it through S3 and so owns its ACL.
-  private List<BucketName> legacyBuckets(User user) {
+  private List<BucketName> unrecordedBuckets(User user) {
     return user.grants().stream()
         .filter(grant -> grant.prefix().isEmpty())
         .map(grant -> new BucketName(grant.bucket()))
@@ -263,12 +256,9 @@ public final class Quotas {
     return QuotaScope.of(bucket);
   }
 
-  /// Makes sure that the usage counts include the files stored by earlier releases, which didn't
-  /// track usage. It continues counting them for up to `MAX_COUNTING_TIME`, and fails with BUSY if
-  /// that isn't enough.
+  /// Fails with BUSY while the usage totals are incomplete after an upgrade.
   private void requireCounted() {
-    long startNanos = clock.nanoTime();
-    if (!stored.countWhile(() -> clock.nanoTime() - startNanos < MAX_COUNTING_TIME.toNanos())) {
+    if (stored.isCounting()) {
       throw new MillraceException(
           ErrorCode.BUSY,
           "quota: the files from an earlier release are still being counted: try again in a moment");

@@ -7,6 +7,7 @@ import dev.millrace.model.quota.Quota;
 import dev.millrace.model.quota.QuotaScope;
 import dev.millrace.model.quota.StorageUse;
 import dev.millrace.net.Catalog;
+import dev.millrace.records.Migration;
 import dev.millrace.records.Records;
 import dev.millrace.wire.catalog.QuotaRecords;
 import java.util.LinkedHashMap;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /// Reads and maintains the usage counts and quotas in the catalog. Thread-safe.
@@ -30,39 +30,29 @@ public final class StoredQuotas {
     this.records = new QuotaRecords(catalog::query);
   }
 
-  /// Computes the usage counts for a catalog from an earlier release, which had none, in short
-  /// steps.
-  public void finishCounting() {
-    var _ = countWhile(() -> true);
+  /// Counts the versions from before format 9, and indexes those from before format 14.
+  public Migration usageMigration() {
+    return Migration.ofBatches(
+        "usage", this::isCounting, () -> catalog.execute(new CatalogCommand.CountUsage()));
   }
 
-  /// Continues counting while `keepCounting` returns true, and returns whether everything has been
-  /// counted.
-  boolean countWhile(BooleanSupplier keepCounting) {
-    while (!records.isCountComplete() || records.isIndexing()) {
-      if (!keepCounting.getAsBoolean()) {
-        return false;
-      }
-      catalog.execute(new CatalogCommand.CountUsage());
-    }
-    return true;
+  /// Whether [#usageMigration] is pending, so that the usage totals aren't final.
+  boolean isCounting() {
+    return !records.isCountComplete() || records.isIndexing();
   }
 
-  /// Charges a bucket to the quota of the account that created it. Does nothing until the store has
-  /// been upgraded to data format 9, which is when the usage counting cursor first exists.
+  /// Charges a bucket to the quota of the account that created it.
   ///
   /// @param account the account's id. It is stored in the bucket's `Quota`, whose limits are kept.
   ///   That record's last component, an account name, is always empty for a bucket
   public void recordCreator(BucketName bucket, String account) {
-    if (records.cursor().isPresent()) {
-      Records.retry(() ->
-          catalog.execute(
-              new CatalogCommand.ChangeRecords(
-                  List.of(
-                      records.change(
-                          QuotaScope.of(bucket),
-                          it -> new Quota(it.bytes(), it.files(), account, ""))))));
-    }
+    Records.retry(() ->
+        catalog.execute(
+            new CatalogCommand.ChangeRecords(
+                List.of(
+                    records.change(
+                        QuotaScope.of(bucket),
+                        it -> new Quota(it.bytes(), it.files(), account, ""))))));
   }
 
   /// Returns a message for each bucket or account that has nearly used up its quota, by alert key.

@@ -2,8 +2,8 @@
 /// limits.
 ///
 /// Start with `Quotas`, which handles the API operations: it checks the caller, and commits each
-/// change together with its audit entry. `StoredQuotas` reads the records, finishes counting the
-/// files of earlier releases, and produces the alerts for nearly full quotas.
+/// change together with its audit entry. `StoredQuotas` reads the records, has the migration that
+/// counts old files, and produces the alerts for nearly full quotas.
 @NullMarked
 package dev.millrace.rights.quotas;
 

@@ -26,7 +26,11 @@ final class UncheckedJobs {
   ///
   /// @param indexed whether all the volunteer's jobs are in the index. Initially false for a
   ///   volunteer from release 0.2
-  record History(String name, long createdMillis, boolean suspended, boolean indexed) {}
+  record History(String name, long createdMillis, boolean suspended, boolean indexed) {
+    History asIndexed() {
+      return new History(name, createdMillis, suspended, /* indexed= */ true);
+    }
+  }
 
   static final Kind<Sources> SOURCES = new Kind<>("job-unchecked", Sources.class, Kind.Access.NONE);
   static final Kind<Entry> INDEX = new Kind<>("job-unchecked-index", Entry.class, Kind.Access.NONE);

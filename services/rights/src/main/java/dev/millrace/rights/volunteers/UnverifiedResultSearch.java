@@ -1,6 +1,5 @@
 package dev.millrace.rights.volunteers;
 
-import static dev.millrace.rights.volunteers.UncheckedJobs.HISTORIES;
 import static dev.millrace.rights.volunteers.UncheckedJobs.INDEX;
 import static dev.millrace.rights.volunteers.UncheckedJobs.SOURCES;
 
@@ -9,7 +8,6 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.ShellWords;
 import dev.millrace.base.Text;
-import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -58,9 +56,6 @@ public final class UnverifiedResultSearch {
 
     /// The volunteer's name.
     private final String name;
-
-    /// The last job that `indexOlderJobs` has examined.
-    private Optional<JobId> indexedUpTo = Optional.empty();
 
     /// The last index key that was checked, or empty at the start of a pass through the index.
     private Optional<String> cursor = Optional.empty();
@@ -174,14 +169,14 @@ public final class UnverifiedResultSearch {
     for (Row<History> row : volunteers.suspensionHistories()) {
       Search search = searches.computeIfAbsent(row.key(), _ -> new Search(row.value().name()));
       // The search starts only when all the volunteer's jobs are in the index.
-      if (row.value().indexed() || indexOlderJobs(row, search)) {
+      if (row.value().indexed()) {
         // Recheck the reported jobs first. Their files may have been replaced or deleted, which
         // makes room for more reports.
         List.copyOf(search.reportedJobs.entrySet())
             .forEach(entry -> checkJobFiles(search, entry.getKey(), entry.getValue()));
         searchPage(row.key(), search);
+        pending |= search.pending();
       }
-      pending |= search.pending();
     }
     return pending;
   }
@@ -232,47 +227,6 @@ public final class UnverifiedResultSearch {
 
   private static String describeVolunteer(Search search) {
     return "the suspended volunteer '" + search.name + "'";
-  }
-
-  /// Indexes one page of the jobs from release 0.2, which didn't record their volunteers. Any such
-  /// job that used unverified output, and ended after this volunteer was added, is indexed as
-  /// possibly having used this volunteer.
-  ///
-  /// @return whether it was the last page
-  private boolean indexOlderJobs(Row<History> row, Search search) {
-    History history = row.value();
-    Page<Job> page = catalog.query(new CatalogQuery.ListJobs(search.indexedUpTo, PAGE_JOBS));
-    for (Job job : page.entries()) {
-      if (job.endedMillis() >= history.createdMillis()
-          && job.provenance().filter(from -> from.volunteers().unchecked() > 0).isPresent()) {
-        // `SOURCES` lists each job's volunteers. If that list is only a guess, or doesn't exist,
-        // add this volunteer to it.
-        Sources recorded =
-            records
-                .get(SOURCES, job.id().toString())
-                .map(Row::value)
-                .orElse(new Sources(List.of(), /* certain= */ false));
-        if (!recorded.certain()) {
-          List<String> all =
-              Stream.concat(recorded.volunteers().stream(), Stream.of(row.key()))
-                  .distinct()
-                  .toList();
-          records.change(UncheckedJobs.put(job.id(), new Sources(all, /* certain= */ false)));
-        }
-      }
-      search.indexedUpTo = Optional.of(job.id());
-    }
-    if (page.last()) {
-      records.change(
-          HISTORIES.put(
-              row.key(),
-              new History(
-                  history.name(),
-                  history.createdMillis(),
-                  /* suspended= */ true,
-                  /* indexed= */ true)));
-    }
-    return page.last();
   }
 
   /// Examines one page of the records that list each job's volunteers (`SOURCES`). It deletes a

@@ -42,7 +42,7 @@ final class QuotaLimitsTest extends AbstractRightsTest {
 
   @BeforeEach
   void count() {
-    stored.finishCounting();
+    stored.usageMigration().finish();
   }
 
   private static Optional<Long> value(long number) {

@@ -150,10 +150,29 @@ final class UnverifiedResultSearchTest {
     publish("sound", honest);
     suspend();
     store.call(VolunteerOperations.REVOKE_VOLUNTEER, new Name("liar"));
+    search.step();
+    assertThat(problems()).singleElement().asString().contains("still searching");
+
+    VolunteerJobsMigration.of(store.catalog).finish();
+
     assertThat(problems())
         .singleElement()
         .asString()
         .contains("lab/old", "possibly from", "'liar'");
+  }
+
+  @Test
+  void anInterruptedMigrationOfOldJobsIsRepeated() {
+    records.change(UncheckedJobs.HISTORIES.delete(liar.toString()));
+    publish("old");
+    IntStream.range(0, UnverifiedResultSearch.PAGE_JOBS).forEach(_ -> publish("sound", honest));
+    var _ = VolunteerJobsMigration.of(store.catalog).step().run(Optional.empty());
+
+    VolunteerJobsMigration.of(store.catalog).finish();
+
+    assertThat(problems()).isEmpty();
+    suspend();
+    assertThat(problems()).singleElement().asString().contains("lab/old", "possibly from");
   }
 
   @Test

@@ -39,7 +39,8 @@ final class OldBackupsTest {
     old.unpackBackup(work);
     assertThat(withKey(old, "verify")).contains("2 snapshots", "no damage");
     withKey(old, "restore");
-    try (Millrace node = EmbeddedNode.open(restored())) {
+    try (EmbeddedNode node = EmbeddedNode.open(restored())) {
+      OldHomesTest.awaitMigrations(node);
       assertThat(OldHomesTest.versions(node, work)).isEqualTo(old.versions());
       assertThat(node.call(SandboxOperations.GET_POLICY, Operation.NONE).minimum())
           .isEqualTo(old.minimumSandbox());

@@ -2,10 +2,12 @@ package dev.millrace.system.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Clock;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.SandboxOperations;
+import dev.millrace.facade.Migrations;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
@@ -15,11 +17,13 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.system.process.Digests;
+import dev.millrace.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,12 +40,13 @@ final class OldHomesTest {
 
   @ParameterizedTest
   @MethodSource("dev.millrace.system.releases.OldHome#all")
-  void everyVersionIsThereAndStaysWhenThisBuildWrites(OldHome old) throws IOException {
+  void everyVersionIsThereAndStaysWhenThisBuildWrites(OldHome old) throws Exception {
     Path home = old.unpack(work);
     List<String> written = old.versions();
     assertThat(written).isNotEmpty();
 
-    try (Millrace node = EmbeddedNode.open(home)) {
+    try (EmbeddedNode node = EmbeddedNode.open(home)) {
+      awaitMigrations(node);
       assertThat(versions(node, work)).containsExactlyElementsOf(written);
       assertThat(node.call(SandboxOperations.GET_POLICY, Operation.NONE).minimum())
           .isEqualTo(old.minimumSandbox());
@@ -57,6 +62,12 @@ final class OldHomesTest {
       assertThat(versions(node, work)).containsAll(written).hasSize(written.size() + 1);
       assertThat(node.admin().scrub().damaged()).isEmpty();
     }
+  }
+
+  /// Waits until the node has run all migrations by itself. The check runs no step.
+  static void awaitMigrations(EmbeddedNode node) throws Exception {
+    var migrations = new Migrations(node.catalog(), Clock.system());
+    Await.until("no migration is pending", () -> migrations.runFor(Duration.ZERO), done -> done);
   }
 
   /// The rows that `homes/make` writes. Millrace's own buckets are left out: their objects expire.
