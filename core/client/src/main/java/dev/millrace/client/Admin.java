@@ -1,7 +1,5 @@
 package dev.millrace.client;
 
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
 import dev.millrace.base.SandboxLevel;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
@@ -29,10 +27,7 @@ public interface Admin {
   /// Removes a missing disk, so that the node stops waiting for it. No data is deleted, and
   /// [#addDisk] can add the disk again. The home's own disk is replaced with an empty one. Fails
   /// with PRECONDITION_FAILED if the disk is present.
-  default void removeDisk(String path) {
-    throw new MillraceException(
-        ErrorCode.UNSUPPORTED, "disks: this node doesn't support removing disks: upgrade the node");
-  }
+  void removeDisk(String path);
 
   /// Returns the redundancy report (the ledger) of a standalone node or a cluster: the counts of
   /// versions by their number of copies, and any volume or disk problems.
@@ -75,10 +70,7 @@ public interface Admin {
   /// Accepts a weaker sandbox on this node. A node that starts with a lower sandbox level than it
   /// had before, for example because bubblewrap was removed, refuses commands and queries until
   /// this is called. Fails with PRECONDITION_FAILED if `level` is not its current level.
-  default void acceptSandboxLevel(SandboxLevel level) {
-    throw new MillraceException(
-        ErrorCode.UNSUPPORTED, "sandbox: this node doesn't support sandbox levels: upgrade it");
-  }
+  void acceptSandboxLevel(SandboxLevel level);
 
   /// The result of the sandbox self-test.
   ///

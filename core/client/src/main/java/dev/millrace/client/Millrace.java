@@ -33,8 +33,7 @@ public interface Millrace extends AutoCloseable {
   /// Calls an operation of [dev.millrace.client.operation.Operations].
   default <Q extends Record, A extends Record> A call(Operation<Q, A> operation, Q request) {
     throw new MillraceException(
-        ErrorCode.UNSUPPORTED,
-        operation.name() + ": this node does not support it: upgrade the node");
+        ErrorCode.UNSUPPORTED, operation.name() + ": not offered here: call it on a gateway");
   }
 
   /// Permanently erases files and everything derived from them, and waits until that has finished.

@@ -189,6 +189,16 @@ public final class MemoryMillrace implements Millrace {
       }
 
       @Override
+      public void removeDisk(String path) {
+        disks.removeIf(disk -> disk.path().equals(path));
+      }
+
+      @Override
+      public void acceptSandboxLevel(SandboxLevel level) {
+        throw new MillraceException(ErrorCode.PRECONDITION_FAILED, "sandbox: it has not changed");
+      }
+
+      @Override
       public LedgerReport ledger(boolean current) {
         return new LedgerReport(
             new Redundancy(

@@ -237,7 +237,7 @@ public sealed interface CatalogQuery<R> {
   record CountSessions() implements CatalogQuery<Integer> {}
 
   /// Returns the latest position in the commit order, which is the highest [ObjectVersion#sequence]
-  /// so far. Requires data format 12.
+  /// so far.
   record LastSequence() implements CatalogQuery<Long> {}
 
   /// Returns the cluster's registry of nodes and join tokens, or [StoredRegistry#NONE] on a
@@ -245,8 +245,7 @@ public sealed interface CatalogQuery<R> {
   record GetRegistry() implements CatalogQuery<StoredRegistry> {}
 
   /// Returns a *general record*, or empty if it doesn't exist. General records are the key-value
-  /// entries in which services keep data such as accounts and rules. A cluster has none until its
-  /// upgrade to data format 8 is finished.
+  /// entries in which services keep data such as accounts and rules.
   record GetRecord(String kind, String key) implements CatalogQuery<Optional<StoredRecord>> {
     public GetRecord {
       RecordChange.checkName(kind, key);

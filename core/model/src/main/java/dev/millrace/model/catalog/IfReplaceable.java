@@ -5,7 +5,7 @@ import dev.millrace.model.Overwrite;
 
 /// Wraps a catalog command so that it is executed only if `policy` allows overwriting every file
 /// that the command would replace or delete. Otherwise it fails with PRECONDITION_FAILED and
-/// changes nothing. It can't wrap a move. Requires data format 13.
+/// changes nothing. It can't wrap a move.
 ///
 /// [CatalogCommand.PublishJob] and [CatalogCommand.PublishFiles] don't need this wrapper, because
 /// they apply the policy of their job. From data format 14 on, it can wrap

@@ -10,7 +10,7 @@ import java.util.List;
 
 /// The catalog command that finishes a workflow step, which is a job that runs one command for an
 /// external workflow engine. It atomically publishes all files that the step changed, stores its
-/// output streams and ends its job. Requires data format 13. See decision 254.
+/// output streams and ends its job. See decision 254.
 ///
 /// If someone else has changed one of the same files since the job was accepted, the job ends as
 /// FAILED and the step's files are stored in `.results` instead. The command fails with
