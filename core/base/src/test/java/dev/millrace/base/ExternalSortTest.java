@@ -50,7 +50,7 @@ final class ExternalSortTest {
       List<Item> expected = items.stream().sorted(BY_KEY).toList();
       written = 0;
       read = 0;
-      try (ExternalSort<Item> sort = new ExternalSort<>(BY_KEY, codec, folder, 10)) {
+      try (ExternalSort<Item> sort = new ExternalSort<>(BY_KEY, codec, folder, 10, () -> {})) {
         items.forEach(sort::add);
         assertThat(written - read).as("items in files").isEqualTo(count - count % 10);
         assertThat(folder).isEmptyDirectory();
@@ -72,8 +72,8 @@ final class ExternalSortTest {
   @Test
   void aFolderThatCannotBeWrittenIsNamed() {
     Path missing = folder.resolve("missing");
-    try (ExternalSort<Item> sort = new ExternalSort<>(BY_KEY, codec, missing, 1)) {
-      assertThatThrownBy(() -> sort.add(new Item(1, 1)))
+    try (ExternalSort<Item> sort = new ExternalSort<>(BY_KEY, codec, missing, 1, () -> {})) {
+      assertThatThrownBy(() -> IntStream.range(0, 10_000).forEach(i -> sort.add(new Item(1, i))))
           .isInstanceOf(MillraceException.class)
           .hasMessageContaining(missing.toString());
     }

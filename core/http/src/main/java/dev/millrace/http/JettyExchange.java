@@ -1,7 +1,9 @@
 package dev.millrace.http;
 
+import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ObjectPool;
 import dev.millrace.base.ReadScope;
 import dev.millrace.base.Text;
 import java.io.IOException;
@@ -37,10 +39,19 @@ import org.jspecify.annotations.Nullable;
 /// either *drained* (read and discarded, see `LingeringClose`), or left unread when the connection
 /// closes.
 final class JettyExchange implements Exchange {
+  /// Large enough that system calls are a small part of the cost of a bulk transfer.
+  private static final int BUFFER_BYTES = (int) (256 * ByteUnits.KIB);
+
+  private static final int MAX_IDLE_BUFFERS = 32;
+
+  /// Buffers for response bodies. Allocating and zeroing one would cost more than filling it.
+  private static final ObjectPool<ByteBuffer> BUFFERS =
+      new ObjectPool<>(MAX_IDLE_BUFFERS, () -> ByteBuffer.allocateDirect(BUFFER_BYTES));
+
   private final Request request;
   private final org.eclipse.jetty.server.Response response;
   private final HttpLimits limits;
-  private final DirectBufferPool buffers;
+
   private final TrustedProxies proxies;
 
   /// The path prefix under which a reverse proxy exposes this server, such as `/millrace`, or an
@@ -65,7 +76,6 @@ final class JettyExchange implements Exchange {
       Request request,
       org.eclipse.jetty.server.Response response,
       HttpLimits limits,
-      DirectBufferPool buffers,
       TrustedProxies proxies,
       RequestRunner runner,
       HttpHandler handler) {
@@ -76,7 +86,6 @@ final class JettyExchange implements Exchange {
     this.request = request;
     this.response = response;
     this.limits = limits;
-    this.buffers = buffers;
   }
 
   @Override
@@ -368,14 +377,14 @@ final class JettyExchange implements Exchange {
       }
       return;
     }
-    ByteBuffer buffer = buffers.take();
+    ByteBuffer buffer = BUFFERS.take();
     ResponseBody out = new ResponseBody(response, length, buffer);
     try {
       writer.writeTo(out);
       out.finish();
       // Return the buffer to the pool only after success, when no write can still be using it.
       // After a failure, it is left to the garbage collector.
-      buffers.giveBack(buffer);
+      BUFFERS.release(buffer);
     } catch (IOException e) {
       throw receiverGone(e);
     } finally {

@@ -43,7 +43,7 @@ final class RequestRunner extends Handler.Abstract {
   private final HttpLimits limits;
   private final TrustedProxies proxies;
   private final RequestObserver observer;
-  private final DirectBufferPool buffers = new DirectBufferPool();
+
   private final ConnectionLimits connections;
 
   /// One permit per running request. There are `reserve` more than the configured limit.
@@ -81,8 +81,7 @@ final class RequestRunner extends Handler.Abstract {
     // purpose. Reads and writes have their own timeouts.
     request.addIdleTimeoutListener(_ -> false);
     long start = Clock.system().nanoTime();
-    JettyExchange exchange =
-        new JettyExchange(request, response, limits, buffers, proxies, this, handler);
+    JettyExchange exchange = new JettyExchange(request, response, limits, proxies, this, handler);
     AtomicLong readBarrierCount = new AtomicLong();
     Throwable abortCause =
         ReadScope.counting(readBarrierCount, () -> Optional.ofNullable(runIfAllowed(exchange)))

@@ -4,6 +4,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ObjectPool;
 import dev.millrace.model.Evidence;
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
@@ -77,7 +78,7 @@ final class LocalAttempt implements Runnable {
       NodeId node,
       Clock clock,
       SliceGate gate,
-      TaskToolsPool tools,
+      ObjectPool<TaskTools> tools,
       TaskThreads threads,
       SpareSlots spareSlots,
       Semaphore diskWaitPermits,
@@ -372,7 +373,7 @@ final class LocalAttempt implements Runnable {
       try (var _ = job.holdShipped(data)) {
         return compute(tools);
       } finally {
-        parts.tools().giveBack(tools);
+        parts.tools().release(tools);
       }
     } finally {
       handle.leave();

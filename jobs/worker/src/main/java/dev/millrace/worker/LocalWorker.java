@@ -2,6 +2,7 @@ package dev.millrace.worker;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.LruMap;
+import dev.millrace.base.ObjectPool;
 import dev.millrace.model.Content;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobId;
@@ -58,7 +59,7 @@ public final class LocalWorker implements Worker {
 
   private final int slots;
   private final LocalPrograms programs;
-  private final TaskToolsPool tools;
+  private final ObjectPool<TaskTools> tools;
 
   /// Caches jobs between their tasks. The size limit evicts jobs whose end was never announced
   /// because the balancer failed.
@@ -92,7 +93,7 @@ public final class LocalWorker implements Worker {
       Reservations reservations) {
     this.slots = slots;
     this.programs = programs;
-    this.tools = new TaskToolsPool(slots);
+    this.tools = new ObjectPool<>(slots, TaskTools::new, TaskTools::close);
     int maxActiveTasks = slots * (ACCEPTED_TASKS_PER_SLOT + DISK_WAITERS_PER_SLOT);
     this.jobs = new LruMap<>(maxActiveTasks);
     this.threads = new TaskThreads(maxActiveTasks);

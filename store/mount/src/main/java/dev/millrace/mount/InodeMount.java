@@ -3,11 +3,13 @@ package dev.millrace.mount;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.NativeCall;
+import dev.millrace.base.ObjectPool;
 import dev.millrace.base.Waits;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.mount.RequestBuffers.Buffer;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,6 +35,18 @@ public final class InodeMount implements AutoCloseable {
 
   private static final int MAX_IDLE_THREADS = 8;
 
+  private static final int MAX_IDLE_BUFFERS = 64;
+
+  /// Two views of the memory that holds a FUSE request, and then its response.
+  private record Buffer(MemorySegment memory, ByteBuffer bytes) {
+    static Buffer map() {
+      MemorySegment memory =
+          AnonymousMemory.map(FuseProtocol.BUFFER_BYTES)
+              .orElseThrow(() -> new OutOfMemoryError("a buffer for FUSE requests"));
+      return new Buffer(memory, memory.asByteBuffer().order(ByteOrder.nativeOrder()));
+    }
+  }
+
   /// How long to wait until INIT has been answered, which would undo [MountPoint#widenReadAhead].
   private static final Duration START_WAIT = Duration.ofSeconds(10);
 
@@ -49,7 +63,9 @@ public final class InodeMount implements AutoCloseable {
   /// A helper process that unmounts the folder if this process dies.
   private final Process guard;
 
-  private final RequestBuffers buffers = new RequestBuffers();
+  private final ObjectPool<Buffer> buffers =
+      new ObjectPool<>(
+          MAX_IDLE_BUFFERS, Buffer::map, buffer -> AnonymousMemory.unmap(buffer.memory()));
   private final WriteQueues writes = new WriteQueues();
   private final AtomicInteger threads = new AtomicInteger();
   private final AtomicInteger idleThreads = new AtomicInteger();
@@ -210,7 +226,7 @@ public final class InodeMount implements AutoCloseable {
       if (threads.decrementAndGet() == 0) {
         ended.countDown();
         device.close();
-        buffers.trim();
+        buffers.close();
       }
     }
   }

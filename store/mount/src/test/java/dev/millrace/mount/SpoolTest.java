@@ -3,6 +3,7 @@ package dev.millrace.mount;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.base.EncryptedSpool;
 import dev.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SpoolTest {
-  private static final int LIMIT = Spool.MAX_BYTES_IN_MEMORY;
+  private static final int LIMIT = EncryptedSpool.MAX_BYTES_IN_MEMORY;
 
   @TempDir Path folder;
 

@@ -4,10 +4,12 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.TaskGroup;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.StorageNodes;
@@ -28,12 +30,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -330,26 +328,13 @@ public final class StorageVolumes implements VolumeService {
 
   /// Processes the items with bounded concurrency. Stops at the first failure, and throws it.
   private static <T> void forEach(List<T> items, int atATime, Consumer<T> action) {
-    Queue<T> left = new ConcurrentLinkedQueue<>(items);
-    Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
-    Runnable work =
-        () -> {
-          try {
-            for (T item = left.poll(); item != null; item = left.poll()) {
+    var _ =
+        TaskGroup.map(
+            items,
+            atATime,
+            item -> {
               action.accept(item);
-            }
-          } catch (RuntimeException e) {
-            failures.add(e);
-            left.clear();
-          }
-        };
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (int i = 0; i < atATime; i++) {
-        threads.execute(work);
-      }
-    }
-    if (!failures.isEmpty()) {
-      throw failures.remove();
-    }
+              return Done.DONE;
+            });
   }
 }

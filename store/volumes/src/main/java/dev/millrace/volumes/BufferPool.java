@@ -1,9 +1,9 @@
 package dev.millrace.volumes;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ObjectPool;
 import dev.millrace.wire.volume.RecordLayout;
 import java.nio.ByteBuffer;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntFunction;
 
@@ -19,22 +19,19 @@ final class BufferPool {
   private static final int PAGE_BYTES = RecordLayout.LARGE_ALIGNMENT_BYTES;
 
   private final Semaphore permits = new Semaphore(MAX_BUFFERS);
-  private final ConcurrentLinkedDeque<ByteBuffer> free = new ConcurrentLinkedDeque<>();
-  private final IntFunction<ByteBuffer> allocator;
+  private final ObjectPool<ByteBuffer> buffers;
 
   BufferPool(IntFunction<ByteBuffer> allocator) {
-    this.allocator = allocator;
+    this.buffers =
+        new ObjectPool<>(
+            MAX_BUFFERS, () -> allocator.apply(BUFFER_BYTES + PAGE_BYTES).alignedSlice(PAGE_BYTES));
   }
 
   /// Returns an empty, page-aligned buffer of [#BUFFER_BYTES]. Blocks while all buffers are in use.
   ByteBuffer take() {
     permits.acquireUninterruptibly();
-    ByteBuffer buffer = free.pollFirst();
-    if (buffer != null) {
-      return buffer.clear();
-    }
     try {
-      return allocator.apply(BUFFER_BYTES + PAGE_BYTES).alignedSlice(PAGE_BYTES);
+      return buffers.take().clear();
     } catch (RuntimeException | Error e) {
       permits.release();
       throw e;
@@ -42,7 +39,7 @@ final class BufferPool {
   }
 
   void release(ByteBuffer buffer) {
-    free.addFirst(buffer);
+    buffers.release(buffer);
     permits.release();
   }
 }

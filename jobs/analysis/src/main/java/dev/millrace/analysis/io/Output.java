@@ -1,6 +1,8 @@
 package dev.millrace.analysis.io;
 
 import dev.millrace.base.Check;
+import dev.millrace.base.EncryptedSpool;
+import dev.millrace.base.EncryptedTempFile;
 import dev.millrace.tables.CsvWriter;
 import java.io.Closeable;
 import java.io.IOException;
@@ -36,8 +38,8 @@ public final class Output implements Closeable {
   private final SortedMap<String, EncryptedSpool> files = new TreeMap<>();
   private final Map<String, Long> cleanedRows = new LinkedHashMap<>();
 
-  /// All temporary buffers (*spools*), including those of the result files, for `close` to discard.
-  private final List<EncryptedSpool> spools = new ArrayList<>();
+  /// Frees the temporary buffers (*spools*), including those of the result files, and the sorts.
+  private final List<Runnable> cleanups = new ArrayList<>();
 
   /// The destination to which the result is published. It accepts one file at a time.
   ///
@@ -113,9 +115,14 @@ public final class Output implements Closeable {
 
   /// Returns a temporary buffer, which is discarded when this object is closed at the latest.
   public EncryptedSpool scratch() {
-    EncryptedSpool spool = new EncryptedSpool();
-    spools.add(spool);
+    EncryptedSpool spool = new EncryptedSpool(EncryptedTempFile.systemFolder());
+    onClose(spool::discard);
     return spool;
+  }
+
+  /// Registers an action that frees temporary files when this object is closed.
+  public void onClose(Runnable cleanup) {
+    cleanups.add(cleanup);
   }
 
   /// Throws if the task has been cancelled, and otherwise lets other jobs take their turn. Code
@@ -140,9 +147,7 @@ public final class Output implements Closeable {
   }
 
   @Override
-  public void close() throws IOException {
-    for (EncryptedSpool spool : spools) {
-      spool.discard();
-    }
+  public void close() {
+    cleanups.forEach(Runnable::run);
   }
 }

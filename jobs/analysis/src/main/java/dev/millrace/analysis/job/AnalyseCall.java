@@ -1,6 +1,5 @@
 package dev.millrace.analysis.job;
 
-import dev.millrace.analysis.io.EncryptedSpool;
 import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.io.Recording;
 import dev.millrace.analysis.script.ScriptRuns;
@@ -8,6 +7,7 @@ import dev.millrace.analysis.signal.Signals;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.TemplateScript;
 import dev.millrace.base.Bytes;
+import dev.millrace.base.EncryptedSpool;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ObjectRef;

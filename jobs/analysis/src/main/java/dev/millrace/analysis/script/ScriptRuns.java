@@ -1,11 +1,11 @@
 package dev.millrace.analysis.script;
 
-import dev.millrace.analysis.io.EncryptedSpool;
 import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.report.ScriptReport;
 import dev.millrace.analysis.report.ScriptReport.Run;
 import dev.millrace.analysis.template.TemplateScript;
 import dev.millrace.base.Bytes;
+import dev.millrace.base.EncryptedSpool;
 import dev.millrace.program.Script;
 import dev.millrace.program.TaskContext;
 import java.io.BufferedInputStream;

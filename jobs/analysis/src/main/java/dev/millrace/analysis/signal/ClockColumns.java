@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
-import dev.millrace.analysis.io.EncryptedSpool;
 import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.report.RecordingClock;
+import dev.millrace.base.EncryptedSpool;
 import dev.millrace.tables.CsvWriter;
 import java.io.IOException;
 import java.io.InputStreamReader;

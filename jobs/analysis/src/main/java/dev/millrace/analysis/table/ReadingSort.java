@@ -1,31 +1,25 @@
 package dev.millrace.analysis.table;
 
-import dev.millrace.analysis.io.EncryptedSpool;
 import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.vitals.EvenRows;
+import dev.millrace.base.EncryptedTempFile;
+import dev.millrace.base.ExternalSort;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
-import java.util.Objects;
-import java.util.PriorityQueue;
+import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/// Sorts any number of readings (parsed table rows) in bounded memory, by writing sorted runs to
-/// encrypted scratch files and merging them (Knuth, volume 3, 5.4). Input that is already in order
-/// becomes a single run. Not thread-safe.
+/// Sorts any number of readings (parsed table rows) with an [ExternalSort]. Input that is already
+/// in order becomes a single run. Not thread-safe.
 ///
 /// A reading may carry a compact block of the evenly spaced rows that follow it. The block passes
-/// through the sort as a unit, unless other rows have to be placed among its rows. The general
-/// [dev.millrace.base.ExternalSort] can't split an item while it merges, and it limits its memory
-/// by the number of items rather than their size.
+/// through the sort as a unit, unless other rows have to be placed among its rows.
 final class ReadingSort {
-  /// The number of runs that are merged into one while readings are still being added.
-  private static final int FAN_IN = 32;
-
   /// The usual size of the pages in which a run is written and read.
   private static final int PAGE_BYTES = 1 << 15;
 
@@ -34,19 +28,7 @@ final class ReadingSort {
   /// begin.
   private static final int MIN_ORDERED_ROWS = 4096;
 
-  private final Comparator<Reading> order;
-
-  /// Provides the scratch files and the cancellation check.
-  private final Output output;
-
-  /// The heap size at which `batch` is sorted and written out.
-  private final long memoryBytes;
-
-  /// Readings that arrived out of order, and are waiting to be sorted.
-  private final List<Reading> batch = new ArrayList<>();
-
-  private final List<Run> runs = new ArrayList<>();
-  private long batchBytes;
+  private final ExternalSort<Reading> sort;
 
   /// The number of rows written straight to the current run. It starts at the threshold, so that
   /// the first row begins a run.
@@ -65,112 +47,36 @@ final class ReadingSort {
     }
   }
 
-  /// A run of sorted readings, stored in length-prefixed pages. It is written once, and can then be
-  /// read any number of times.
-  private final class Run implements Sink {
-    final EncryptedSpool spool = output.scratch();
-
-    /// 0 for a new run. Merging `FAN_IN` runs of one level gives a run of the next level.
-    final int level;
-
-    private ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
-
-    /// Null while the run is still being written.
-    private @Nullable DataInputStream in;
-
-    private long count;
-    private long readingsLeft;
-
-    /// The reading that was written or read last.
-    @Nullable Reading last;
-
-    Run(int level) {
-      this.level = level;
-    }
-
-    @Override
-    public void add(Reading reading) throws IOException {
-      // A reading's size on the heap serves as an upper bound on its encoded size.
-      int maxBytes = reading.heapBytes();
-      if (page.remaining() < maxBytes) {
-        writePage();
-        page = maxBytes > page.capacity() ? ByteBuffer.allocate(maxBytes) : page;
-      }
-      reading.write(page, last);
-      count++;
-      last = reading;
-    }
-
-    private void writePage() throws IOException {
-      if (page.position() > 0) {
-        new DataOutputStream(spool).writeInt(page.position());
-        spool.write(page.array(), 0, page.position());
-        page.clear();
-      }
-    }
-
-    /// Prepares to read from the beginning.
-    void rewind() throws IOException {
-      if (in == null) {
-        writePage();
-      }
-      page.limit(0);
-      in = new DataInputStream(spool.read());
-      readingsLeft = count;
-    }
-
-    /// Reads the next reading into `last`. False at the end.
-    boolean advance() throws IOException {
-      if (in == null || readingsLeft == 0) {
-        return false;
-      }
-      if (!page.hasRemaining()) {
-        // Read the next page's length, make it the buffer's limit, and read that many bytes.
-        in.readFully(page.array(), 0, page.clear().limit(in.readInt()).limit());
-      }
-      last = Reading.read(page, last);
-      readingsLeft--;
-      return true;
-    }
-
-    /// While the run is being written, its last reading. During a merge, the next one to emit.
-    Reading head() {
-      return Objects.requireNonNull(last);
-    }
-  }
-
+  /// @param output provides the cancellation check, and frees the temporary files at the latest
+  /// @param memoryBytes the heap size at which the readings in memory are sorted and written out
   ReadingSort(Comparator<Reading> order, Output output, long memoryBytes) {
-    this.order = order;
-    this.output = output;
-    this.memoryBytes = memoryBytes;
+    this.sort =
+        new ExternalSort<>(
+            order,
+            new Pages(),
+            EncryptedTempFile.systemFolder(),
+            memoryBytes,
+            output::checkCancelled);
+    output.onClose(sort::close);
   }
 
   void add(Reading reading) throws IOException {
-    // Write rows that are already in order straight to the last run. Keeping them on the heap would
-    // only make the garbage collector copy them.
-    boolean inOrder =
-        batch.isEmpty() && !runs.isEmpty() && order.compare(runs.getLast().head(), reading) <= 0;
-    // After a long ordered stretch, expect another one, and start a new run with this row. After a
-    // short one, the input is probably unordered, so the row goes into `batch` to be sorted.
-    if (!inOrder && rowsInOrder >= MIN_ORDERED_ROWS) {
-      mergeFullLevels();
-      runs.add(new Run(0));
-      rowsInOrder = 0;
-      inOrder = true;
-    }
     EvenRows following = reading.following();
-    if (inOrder) {
-      runs.getLast().add(reading);
-      rowsInOrder += following == null ? 1 : 1 + following.count();
+    int rows = following == null ? 1 : 1 + following.count();
+    // Rows that are already in order go straight to the last run. Keeping them on the heap would
+    // only make the garbage collector copy them.
+    if (sort.tryAppend(reading)) {
+      rowsInOrder += rows;
+    } else if (rowsInOrder >= MIN_ORDERED_ROWS) {
+      // After a long ordered stretch, expect another one. After a short one, the input is probably
+      // unordered.
+      sort.beginRun(reading);
+      rowsInOrder = rows;
     } else if (following != null) {
       // An out-of-order block is taken apart, and its rows are added one by one.
       emit(reading, this::add);
     } else {
-      batch.add(reading);
-      batchBytes += reading.heapBytes();
-      if (batchBytes >= memoryBytes) {
-        spill();
-      }
+      sort.add(reading);
     }
   }
 
@@ -183,61 +89,12 @@ final class ReadingSort {
     }
   }
 
-  /// Emits the head of a run, and returns whether the run has more readings. The head's block of
-  /// following rows is emitted with it, unless the head of another run falls among them. A run's
-  /// *head* is its next reading to be merged.
-  ///
-  /// @param other the run with the smallest head among the other runs, or null if none is left
-  private static boolean emitHead(Run run, @Nullable Run other, Sink sink) throws IOException {
-    Reading head = run.head();
-    EvenRows rows = head.following();
-    if (rows != null
-        && other != null
-        && other.head().person().equals(head.person())
-        && other.head().micros() <= rows.micros(rows.count() - 1)) {
-      // Emit only the head. The block's first row becomes the new head, and carries the rest.
-      sink.add(head.withFollowing(null));
-      run.last = head.followingRow(rows, 0).withFollowing(rows.withoutFirst());
-      return true;
-    }
-    emit(head, sink);
-    return run.advance();
-  }
-
-  /// Sorts the batch and writes it out. It extends the last run if it fits after that run's last
-  /// reading, and starts a new run otherwise.
-  private void spill() throws IOException {
-    batch.sort(order);
-    Reading last = runs.isEmpty() ? null : runs.getLast().last;
-    if (last == null || order.compare(last, batch.getFirst()) > 0) {
-      mergeFullLevels();
-      runs.add(new Run(0));
-    }
-    for (Reading reading : batch) {
-      runs.getLast().add(reading);
-    }
-    batch.clear();
-    batchBytes = 0;
-  }
-
-  /// While the last `FAN_IN` runs all have the same level, merges them into one. Levels never
-  /// increase along `runs`, so it is enough to compare the first and the last of those runs.
-  private void mergeFullLevels() throws IOException {
-    while (runs.size() >= FAN_IN && runs.get(runs.size() - FAN_IN).level == runs.getLast().level) {
-      Run merged = new Run(runs.getLast().level + 1);
-      List<Run> full = runs.subList(runs.size() - FAN_IN, runs.size());
-      merge(full, merged);
-      discard(full);
-      runs.add(merged);
-    }
-  }
-
-  /// Passes all readings on, in order. None may be added afterwards.
+  /// Passes all readings on, in order.
   void forEach(Sink sink) throws IOException {
-    if (!batch.isEmpty()) {
-      spill();
+    sort.spill(); // The sink may need the memory, for example for another sort.
+    for (Iterator<Reading> sorted = sort.iterator(); sorted.hasNext(); ) {
+      emit(sorted.next(), sink);
     }
-    merge(runs, sink);
   }
 
   /// Passes all readings on, in order, and then discards them.
@@ -246,38 +103,79 @@ final class ReadingSort {
     discard();
   }
 
-  void discard() throws IOException {
-    discard(runs);
+  void discard() {
+    sort.close();
   }
 
-  private static void discard(List<Run> sources) throws IOException {
-    for (Run run : sources) {
-      run.spool.discard();
+  /// Stores a run in length-prefixed pages.
+  private static final class Pages implements ExternalSort.Format<Reading> {
+    @Override
+    public long weight(Reading reading) {
+      return reading.heapBytes();
     }
-    sources.clear();
-  }
 
-  private void merge(List<Run> sources, Sink sink) throws IOException {
-    PriorityQueue<Run> heads = new PriorityQueue<>(Comparator.comparing(Run::head, order));
-    for (Run run : sources) {
-      run.rewind();
-      if (run.advance()) {
-        heads.add(run);
-      }
+    /// Separates a reading from its block if `next` falls among the block's rows. The block's first
+    /// row then carries the rest.
+    @Override
+    public ExternalSort.@Nullable Split<Reading> split(Reading reading, Reading next) {
+      EvenRows rows = reading.following();
+      return rows != null
+              && next.person().equals(reading.person())
+              && next.micros() <= rows.micros(rows.count() - 1)
+          ? new ExternalSort.Split<>(
+              reading.withFollowing(null),
+              reading.followingRow(rows, 0).withFollowing(rows.withoutFirst()))
+          : null;
     }
-    // `run` has the smallest head. It stays out of the queue for as long as that remains true,
-    // which saves most queue operations when the runs hardly overlap.
-    Run run = heads.poll();
-    for (long done = 0; run != null; done++) {
-      if (done % 128 == 0) {
-        output.checkCancelled();
-      }
-      if (!emitHead(run, heads.peek(), sink)) {
-        run = heads.poll();
-      } else if (!heads.isEmpty() && order.compare(run.head(), heads.element().head()) > 0) {
-        heads.add(run);
-        run = heads.poll();
-      }
+
+    @Override
+    public ExternalSort.Writer<Reading> writer(OutputStream out) {
+      return new ExternalSort.Writer<>() {
+        private ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
+        private @Nullable Reading last;
+
+        @Override
+        public void write(Reading reading) throws IOException {
+          // A reading's size on the heap serves as an upper bound on its encoded size.
+          int maxBytes = reading.heapBytes();
+          if (page.remaining() < maxBytes) {
+            flush();
+            page = maxBytes > page.capacity() ? ByteBuffer.allocate(maxBytes) : page;
+          }
+          reading.write(page, last);
+          last = reading;
+        }
+
+        @Override
+        public void flush() throws IOException {
+          if (page.position() > 0) {
+            new DataOutputStream(out).writeInt(page.position());
+            out.write(page.array(), 0, page.position());
+            page.clear();
+          }
+        }
+      };
+    }
+
+    @Override
+    public ExternalSort.Reader<Reading> reader(InputStream in) {
+      var pages = new DataInputStream(in);
+      return new ExternalSort.Reader<>() {
+        private ByteBuffer page = ByteBuffer.allocate(0);
+        private @Nullable Reading last;
+
+        @Override
+        public Reading read() throws IOException {
+          if (!page.hasRemaining()) {
+            int length = pages.readInt();
+            page =
+                length > page.capacity() ? ByteBuffer.allocate(Math.max(length, PAGE_BYTES)) : page;
+            pages.readFully(page.clear().limit(length).array(), 0, length);
+          }
+          last = Reading.read(page, last);
+          return last;
+        }
+      };
     }
   }
 }
