@@ -24,9 +24,9 @@ import dev.millrace.http.Hosts;
 import dev.millrace.http.HttpLimits;
 import dev.millrace.http.PlainHttp;
 import dev.millrace.http.Route;
+import dev.millrace.http.tls.Credential;
 import dev.millrace.http.tls.SelfSignedCertificateStore;
 import dev.millrace.http.tls.ServerCertificates;
-import dev.millrace.http.tls.ServerKey;
 import dev.millrace.model.Endpoint;
 import dev.millrace.net.Registration;
 import dev.millrace.sandbox.Sandbox;
@@ -78,7 +78,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
       String advertised,
       int port,
       SiteConfig web,
-      Optional<Supplier<ServerKey>> member) {
+      Optional<Supplier<Credential>> member) {
 
     /// Tells the console where clients reach the S3 endpoint:
     ///

@@ -1,6 +1,6 @@
 package dev.millrace.node;
 
-import dev.millrace.http.tls.ServerKey;
+import dev.millrace.http.tls.Credential;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.member.MemberSettings;
@@ -10,7 +10,6 @@ import dev.millrace.net.peer.DataPort;
 import dev.millrace.net.peer.NetworkPeers;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.net.peer.Procedures;
-import dev.millrace.net.trust.Credential;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -52,9 +51,9 @@ record NodeNetwork(
   }
 
   /// Returns this node's private key with its newest certificate and the chain up to the root.
-  ServerKey serverKey() {
+  Credential serverKey() {
     Credential credential = membership.tlsKey().newest();
-    return new ServerKey(
+    return new Credential(
         credential.key(),
         Stream.concat(credential.chain().stream(), Stream.of(membership.root())).toList());
   }

@@ -3,7 +3,6 @@ package dev.millrace.http.tls;
 import dev.millrace.base.Digests;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 
@@ -14,12 +13,7 @@ public record Fingerprint(String text) {
   private static final HexFormat PAIRS = HexFormat.ofDelimiter(":").withUpperCase();
 
   public static Fingerprint of(X509Certificate certificate) {
-    try {
-      byte[] digest = Digests.sha256().digest(certificate.getEncoded());
-      return new Fingerprint(PAIRS.formatHex(digest));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("bug: a certificate that can't be encoded", e);
-    }
+    return new Fingerprint(PAIRS.formatHex(Digests.sha256().digest(Pem.der(certificate))));
   }
 
   /// Reads a fingerprint in either case, with or without colons.

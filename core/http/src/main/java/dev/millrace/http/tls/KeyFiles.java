@@ -19,14 +19,14 @@ import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 
-/// The paths of the PEM files that hold a [ServerKey]'s certificate chain and private key. Both may
-/// be in the same file.
+/// The paths of the PEM files that hold a [Credential]'s certificate chain and private key. Both
+/// may be in the same file.
 ///
 /// @param key an RSA, ECDSA or EdDSA key without a passphrase, in PKCS #8, PKCS #1 or SEC 1
 public record KeyFiles(Path certificate, Path key) {
   /// Reads the key and its certificates. Throws CONFIGURATION, also for a key that does not belong
   /// to the certificate.
-  ServerKey read() {
+  Credential read() {
     List<X509Certificate> chain = Pem.certificates(certificate);
     PublicKey certified = chain.getFirst().getPublicKey();
     var encoded = new PKCS8EncodedKeySpec(readPkcs8());
@@ -35,7 +35,7 @@ public record KeyFiles(Path certificate, Path key) {
       PrivateKey privateKey =
           KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(encoded);
       if (isKeyPair(privateKey, certified)) {
-        return new ServerKey(privateKey, chain);
+        return new Credential(privateKey, chain);
       }
     } catch (GeneralSecurityException e) {
       cause = e;

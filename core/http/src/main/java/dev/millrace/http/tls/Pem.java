@@ -61,8 +61,13 @@ public final class Pem {
 
   /// The text of a PEM file with this certificate.
   public static String encode(X509Certificate certificate) {
+    return encode("CERTIFICATE", der(certificate));
+  }
+
+  /// Returns a certificate in its binary encoding.
+  public static byte[] der(X509Certificate certificate) {
     try {
-      return encode("CERTIFICATE", certificate.getEncoded());
+      return certificate.getEncoded();
     } catch (CertificateEncodingException e) {
       throw new IllegalStateException("bug: a certificate that can't be encoded", e);
     }

@@ -26,7 +26,7 @@ public final class SelfSignedCertificateStore {
   private final Clock clock;
 
   @GuardedBy("this")
-  private @Nullable ServerKey key;
+  private @Nullable Credential key;
 
   /// Creates the holder without reading any file.
   ///
@@ -42,10 +42,10 @@ public final class SelfSignedCertificateStore {
   synchronized X509Certificate certificate() {
     return key == null && Files.exists(files.certificate())
         ? readStored(() -> Pem.certificates(files.certificate()).getFirst())
-        : key().chain().getFirst();
+        : key().certificate();
   }
 
-  public synchronized ServerKey key() {
+  public synchronized Credential key() {
     if (key == null) {
       key = Files.exists(files.certificate()) ? readStored(files::read) : create();
     }
@@ -85,12 +85,12 @@ public final class SelfSignedCertificateStore {
   /// Creates and saves a new key and certificate. The certificate is written last, so it never
   /// exists without its key. A failure to save is only logged, so that a full disk doesn't disable
   /// HTTPS.
-  private ServerKey create() {
-    ServerKey created = SelfSignedCertificates.create(hosts.get(), clock);
+  private Credential create() {
+    Credential created = SelfSignedCertificates.create(hosts.get(), clock);
     try {
       Files.createDirectories(folder);
       Pem.write(files.key(), "PRIVATE KEY", created.key().getEncoded());
-      Pem.write(files.certificate(), created.chain().getFirst());
+      Pem.write(files.certificate(), created.certificate());
     } catch (IOException e) {
       LOG.warn(
           "event=certificate-not-kept folder={} reason=\"{}: the next start makes another\"",

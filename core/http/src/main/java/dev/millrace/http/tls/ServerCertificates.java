@@ -23,14 +23,14 @@ public final class ServerCertificates {
 
   private final Optional<KeyFiles> files;
   private final SelfSignedCertificateStore selfSigned;
-  private final Supplier<ServerKey> internal;
+  private final Supplier<Credential> internal;
 
   /// The [KeyFiles#changeStamp] of the configured files at the last attempt to read them.
   @GuardedBy("this")
   private String filesVersion = "";
 
   @GuardedBy("this")
-  private @Nullable ServerKey configuredKey;
+  private @Nullable Credential configuredKey;
 
   @GuardedBy("this")
   private @Nullable SSLContext context;
@@ -45,7 +45,7 @@ public final class ServerCertificates {
   public ServerCertificates(
       Optional<KeyFiles> files,
       SelfSignedCertificateStore selfSigned,
-      Supplier<ServerKey> internal) {
+      Supplier<Credential> internal) {
     this.files = files;
     this.selfSigned = selfSigned;
     this.internal = internal;
@@ -59,7 +59,7 @@ public final class ServerCertificates {
   public synchronized SSLContext context() {
     files.ifPresent(this::reload);
     if (context == null) {
-      ServerKey fixed = configuredKey;
+      Credential fixed = configuredKey;
       context =
           new SniKeySelector(fixed == null ? selfSigned::key : () -> fixed, internal).context();
     }
@@ -95,7 +95,7 @@ public final class ServerCertificates {
   /// The fingerprint of the certificate that browsers get. Throws CONFIGURATION.
   public synchronized Fingerprint fingerprint() {
     return Fingerprint.of(
-        configuredKey == null ? selfSigned.certificate() : configuredKey.chain().getFirst());
+        configuredKey == null ? selfSigned.certificate() : configuredKey.certificate());
   }
 
   /// The certificate that browsers get, followed by its issuers, for clients that must be told to
@@ -114,7 +114,7 @@ public final class ServerCertificates {
   }
 
   public X509Certificate internalCertificate() {
-    return internal.get().chain().getFirst();
+    return internal.get().certificate();
   }
 
   /// The authority of the internal certificate.

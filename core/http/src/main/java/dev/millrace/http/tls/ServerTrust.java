@@ -10,12 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.CertPathValidator;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
-import java.security.cert.PKIXParameters;
-import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,7 +21,6 @@ import java.util.Comparator;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import javax.net.ssl.KeyManager;
@@ -39,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A trust manager that lets a client verify a server's certificate with a callback, and factories
 /// for the usual client contexts.
-public final class ServerTrust extends X509ExtendedTrustManager {
+public final class ServerTrust extends ChainTrust {
   private final Consumer<PresentedChain> verifier;
 
   private ServerTrust(Consumer<PresentedChain> verifier) {
@@ -131,17 +127,7 @@ public final class ServerTrust extends X509ExtendedTrustManager {
   }
 
   private static SSLContext context(TrustManager trust) {
-    return context(new KeyManager[0], new TrustManager[] {trust});
-  }
-
-  static SSLContext context(KeyManager[] keys, TrustManager[] trust) {
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys, trust, null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("bug: every JDK has TLS", e);
-    }
+    return context("TLS", new KeyManager[0], new TrustManager[] {trust});
   }
 
   /// @param authorities null for those of the JDK
@@ -188,20 +174,16 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     public Optional<String> problemUnder(X509Certificate authority, Clock clock) {
       List<X509Certificate> below =
           chain.stream().takeWhile(certificate -> !certificate.equals(authority)).toList();
+      // Validate as of the present or the latest start of validity in the chain, whichever is
+      // later, so that a certificate that isn't valid yet passes.
+      Instant date =
+          below.stream()
+              .map(certificate -> certificate.getNotBefore().toInstant())
+              .reduce(
+                  Instant.ofEpochMilli(clock.currentMillis()),
+                  BinaryOperator.maxBy(Comparator.naturalOrder()));
       try {
-        PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(authority, null)));
-        parameters.setRevocationEnabled(false);
-        // Validate as of the present or the latest start of validity in the chain, whichever is
-        // later, so that a certificate that isn't valid yet passes.
-        parameters.setDate(
-            Date.from(
-                below.stream()
-                    .map(certificate -> certificate.getNotBefore().toInstant())
-                    .reduce(
-                        Instant.ofEpochMilli(clock.currentMillis()),
-                        BinaryOperator.maxBy(Comparator.naturalOrder()))));
-        CertPathValidator.getInstance("PKIX")
-            .validate(CertificateFactory.getInstance("X.509").generateCertPath(below), parameters);
+        validate(below, authority, Date.from(date));
         return Optional.empty();
       } catch (GeneralSecurityException e) {
         return Optional.of(String.valueOf(e.getMessage()));
@@ -246,36 +228,9 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     }
   }
 
+  /// Refuses all other checks.
   @Override
-  public void checkServerTrusted(X509Certificate[] chain, String authType)
-      throws CertificateException {
-    throw unsupported();
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
-      throws CertificateException {
-    throw unsupported();
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-      throws CertificateException {
-    throw unsupported();
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String authType)
-      throws CertificateException {
-    throw unsupported();
-  }
-
-  @Override
-  public X509Certificate[] getAcceptedIssuers() {
-    return new X509Certificate[0];
-  }
-
-  private static CertificateException unsupported() {
-    return new CertificateException("only the sockets and engines of clients use this context");
+  protected void check(X509Certificate[] chain) throws CertificateException {
+    throw new CertificateException("only the sockets and engines of clients use this context");
   }
 }

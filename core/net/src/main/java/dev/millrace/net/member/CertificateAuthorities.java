@@ -2,9 +2,9 @@ package dev.millrace.net.member;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
+import dev.millrace.http.tls.Credential;
 import dev.millrace.model.ClusterId;
 import dev.millrace.net.trust.CertificateAuthority;
-import dev.millrace.net.trust.Credential;
 import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.member.Certificates;

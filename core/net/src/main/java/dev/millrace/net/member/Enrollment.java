@@ -7,6 +7,7 @@ import dev.millrace.base.Check;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.http.tls.Credential;
 import dev.millrace.model.ClusterId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
@@ -15,7 +16,6 @@ import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.net.messenger.CurveKeyPair;
-import dev.millrace.net.trust.CertificateAuthority;
 import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.crypto.MasterKeys;
@@ -255,7 +255,7 @@ public final class Enrollment {
   private static NodeKeys keys(Path folder) {
     if (!MemberFile.KEYS.existsIn(folder)) {
       CurveKeyPair curve = CurveKeyPair.create();
-      KeyPair tls = CertificateAuthority.newKeyPair(Entropy.SOURCE);
+      KeyPair tls = Credential.newKeyPair(Entropy.SOURCE);
       MemberFile.KEYS.write(
           folder,
           new NodeKeys(

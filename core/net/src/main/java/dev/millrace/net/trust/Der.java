@@ -2,6 +2,8 @@ package dev.millrace.net.trust;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.MillraceException;
+import dev.millrace.http.tls.Credential;
+import dev.millrace.http.tls.Pem;
 import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -17,11 +19,7 @@ public final class Der {
   private Der() {}
 
   public static Bytes of(X509Certificate certificate) {
-    try {
-      return Bytes.copyOf(certificate.getEncoded());
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("bug: a certificate that can't be encoded", e);
-    }
+    return Bytes.copyOf(Pem.der(certificate));
   }
 
   public static X509Certificate certificate(Bytes bytes) {

@@ -8,7 +8,6 @@ import dev.millrace.model.ClusterId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Member;
-import java.io.IOException;
 import java.math.BigInteger;
 import java.security.cert.X509Certificate;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
@@ -94,9 +93,5 @@ public record Identity(ClusterId cluster, NodeId node, Bytes curveKey) {
         .addRDN(BCStyle.O, cluster.toString())
         .addRDN(BCStyle.CN, commonName)
         .build();
-  }
-
-  byte[] curveKeyExtension() throws IOException {
-    return new org.bouncycastle.asn1.DEROctetString(curveKey.toArray()).getEncoded();
   }
 }

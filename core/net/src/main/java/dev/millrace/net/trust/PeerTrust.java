@@ -3,36 +3,28 @@ package dev.millrace.net.trust;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
+import dev.millrace.http.tls.ChainTrust;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Member;
-import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.cert.CertPath;
-import java.security.cert.CertPathValidator;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.PKIXParameters;
-import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.X509ExtendedTrustManager;
 
 /// A TLS trust manager that verifies a peer node by its certificate alone. The certificate must
 /// chain to one authority, be currently valid, and belong to an *admitted* node, meaning one that
 /// the given predicate accepts. Addresses and host names are ignored, because nodes move. There are
 /// no revocation lists: a removed node is simply no longer admitted. [#acceptingExpired] ignores
 /// the certificate's dates, and so does [#pinnedBy] for a node with a pinned key. Thread-safe.
-public final class PeerTrust extends X509ExtendedTrustManager {
+public final class PeerTrust extends ChainTrust {
   private final X509Certificate authority;
 
   /// Supplies the date on which a certificate must be valid, which is normally the current time. To
@@ -107,16 +99,13 @@ public final class PeerTrust extends X509ExtendedTrustManager {
   }
 
   /// Verifies a peer's certificate chain, in which the peer's own certificate comes first.
-  private void check(X509Certificate[] chain) throws CertificateException {
+  @Override
+  protected void check(X509Certificate[] chain) throws CertificateException {
     try {
       // Ignore the trusted authority's own certificate and everything above it.
       List<X509Certificate> chainBelowAuthority =
           Arrays.stream(chain).takeWhile(certificate -> !certificate.equals(authority)).toList();
-      CertPath path = CertificateFactory.getInstance("X.509").generateCertPath(chainBelowAuthority);
-      PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(authority, null)));
-      parameters.setRevocationEnabled(false);
-      parameters.setDate(validationDate.apply(chain[0]));
-      CertPathValidator.getInstance("PKIX").validate(path, parameters);
+      validate(chainBelowAuthority, authority, validationDate.apply(chain[0]));
       Identity identity = Identity.of(chain[0]);
       if (!admitted.test(identity)
           || !keyMatches.test(
@@ -129,48 +118,5 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     } catch (GeneralSecurityException | MillraceException e) {
       throw new CertificateException(e.getMessage(), e);
     }
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String authType)
-      throws CertificateException {
-    check(chain);
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
-      throws CertificateException {
-    check(chain);
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-      throws CertificateException {
-    check(chain);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String authType)
-      throws CertificateException {
-    check(chain);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
-      throws CertificateException {
-    check(chain);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-      throws CertificateException {
-    check(chain);
-  }
-
-  /// Lists no issuers, so that the peer presents its certificate whoever issued it, and learns why
-  /// it is rejected.
-  @Override
-  public X509Certificate[] getAcceptedIssuers() {
-    return new X509Certificate[0];
   }
 }

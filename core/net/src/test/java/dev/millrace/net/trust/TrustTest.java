@@ -7,6 +7,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
+import dev.millrace.http.tls.Credential;
 import dev.millrace.http.tls.ServerTrust;
 import dev.millrace.model.ClusterId;
 import dev.millrace.model.NodeId;
