@@ -2,6 +2,7 @@ package dev.millrace.net;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Check;
+import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.wire.EncryptedChunk;
@@ -13,8 +14,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.TimeUnit;
 
 /// A pool of transfer buffers that readers and writers share. Buffers come in a few sizes, and
 /// their total size is limited by the pool's memory budget. A process can have several pools, such
@@ -101,19 +101,17 @@ public final class BufferPool {
   public static final long MIN_BUDGET_BYTES = 24L << 20;
 
   private final long budgetBytes;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition freed = lock.newCondition();
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private final Map<Size, Deque<SoftReference<byte[]>>> idle = new EnumMap<>(Size.class);
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private long lentBytes;
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private long idleBytes;
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private long peakLentBytes;
 
   public BufferPool(long budgetBytes) {
@@ -121,7 +119,7 @@ public final class BufferPool {
     this.budgetBytes = budgetBytes;
   }
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private Deque<SoftReference<byte[]>> idle(Size size) {
     return idle.computeIfAbsent(size, _ -> new ArrayDeque<>());
   }
@@ -141,42 +139,32 @@ public final class BufferPool {
     return await(size, /* orSmaller= */ false, atMost.toNanos());
   }
 
-  private Optional<byte[]> await(Size size, boolean orSmaller, long nanos) {
+  private synchronized Optional<byte[]> await(Size size, boolean orSmaller, long nanos) {
+    long startNanos = Clock.system().nanoTime();
     try {
-      lock.lockInterruptibly();
-      try {
-        for (long left = nanos; ; left = freed.awaitNanos(left)) {
-          Optional<byte[]> buffer = orSmaller ? takeUpTo(size) : take(size);
-          if (buffer.isPresent() || left <= 0) {
-            return buffer;
-          }
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      for (long left = nanos; ; left = nanos - (Clock.system().nanoTime() - startNanos)) {
+        Optional<byte[]> buffer = orSmaller ? takeUpTo(size) : tryAcquire(size);
+        if (buffer.isPresent() || left <= 0) {
+          return buffer;
         }
-      } finally {
-        lock.unlock();
+        TimeUnit.NANOSECONDS.timedWait(this, left);
       }
     } catch (InterruptedException e) {
       throw Waits.interrupted("memory for a transfer: interrupted while waiting: try again", e);
     }
   }
 
-  /// Returns a buffer of exactly this size if one is available without waiting.
-  public Optional<byte[]> tryAcquire(Size size) {
-    lock.lock();
-    try {
-      return take(size);
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private Optional<byte[]> takeUpTo(Size size) {
-    Optional<byte[]> buffer = take(size);
+    Optional<byte[]> buffer = tryAcquire(size);
     return buffer.isPresent() || size == Size.SMALL ? buffer : takeUpTo(size.smaller());
   }
 
-  @GuardedBy("lock")
-  private Optional<byte[]> take(Size size) {
+  /// Returns a buffer of exactly this size if one is available without waiting.
+  public synchronized Optional<byte[]> tryAcquire(Size size) {
     if (lentBytes + size.bytes() > size.ceiling(budgetBytes)) {
       return Optional.empty();
     }
@@ -200,17 +188,12 @@ public final class BufferPool {
     return Optional.of(new byte[size.bytes()]);
   }
 
-  public void release(byte[] buffer) {
+  public synchronized void release(byte[] buffer) {
     Size size = Size.of(buffer);
-    lock.lock();
-    try {
-      lentBytes -= size.bytes();
-      idleBytes += size.bytes();
-      idle(size).push(new SoftReference<>(buffer));
-      freed.signalAll();
-    } finally {
-      lock.unlock();
-    }
+    lentBytes -= size.bytes();
+    idleBytes += size.bytes();
+    idle(size).push(new SoftReference<>(buffer));
+    notifyAll();
   }
 
   /// The limit on the total bytes lent, beyond which no buffer of this size is handed out.
@@ -224,22 +207,12 @@ public final class BufferPool {
     return lentBytes() < budgetBytes / 2;
   }
 
-  public long lentBytes() {
-    lock.lock();
-    try {
-      return lentBytes;
-    } finally {
-      lock.unlock();
-    }
+  public synchronized long lentBytes() {
+    return lentBytes;
   }
 
   /// The peak number of bytes lent at any one time.
-  public long mostLentBytes() {
-    lock.lock();
-    try {
-      return peakLentBytes;
-    } finally {
-      lock.unlock();
-    }
+  public synchronized long mostLentBytes() {
+    return peakLentBytes;
   }
 }

@@ -3,7 +3,6 @@ package dev.millrace.net;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.ReadBarrier;
-import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
@@ -31,8 +30,7 @@ public interface CatalogMaster extends AutoCloseable {
   /// still have executed the command.
   ///
   /// NO_SUCH_SESSION means that the catalog has forgotten the session or the outcome of this
-  /// command. NOT_LEADER means that this master isn't the leader and this call executed nothing;
-  /// [#leader] may know which master is.
+  /// command. NOT_LEADER means that this master isn't the leader and this call executed nothing.
   ///
   /// If the catalog is paused, the call fails with UNAVAILABLE and the reason `catalog-paused`.
   ///
@@ -59,9 +57,6 @@ public interface CatalogMaster extends AutoCloseable {
   default <R> Optional<R> queryAsFollower(CatalogQuery<R> query, ReadBarrier barrier) {
     return Optional.empty();
   }
-
-  /// The last leader that this master knows of, or empty if it knows of none.
-  Optional<NodeId> leader();
 
   @Override
   void close();

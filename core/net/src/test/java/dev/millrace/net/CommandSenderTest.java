@@ -8,7 +8,6 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
-import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -61,11 +60,6 @@ final class CommandSenderTest {
     @SuppressWarnings("unchecked") // the one query returns this
     public <R> R query(CatalogQuery<R> query) {
       return (R) Integer.valueOf(sessions);
-    }
-
-    @Override
-    public Optional<NodeId> leader() {
-      return Optional.empty();
     }
 
     @Override

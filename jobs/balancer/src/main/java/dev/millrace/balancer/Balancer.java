@@ -115,7 +115,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     this.ids = ids;
     this.admission = new JobAdmission(catalog, this.programs, inCluster);
     this.sandboxes = new SandboxAdmission(this.programs, inCluster);
-    this.each = new EachPlanner(catalog, content::lostChunks, this.programs);
+    this.each = new EachPlanner(catalog, content.lostChunks(), this.programs);
     this.reuse = new ResultReuse(catalog, content);
     this.partial = new PartialReuse(catalog, content);
     this.provenanceLookup = new ProvenanceLookup(catalog);
@@ -297,7 +297,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         new CatalogCommand.AcceptJob(
             id,
             admitted.spec(),
-            found.flatMap(PartialReuse.Found::key).orElseGet(content::newSessionKey),
+            found.flatMap(PartialReuse.Found::key).orElseGet(content.newSessionKey()),
             Optional.of(found.map(from -> provenance.withTaken(from.from())).orElse(provenance)),
             found.map(PartialReuse.Found::takeOver));
     Job job;
@@ -352,7 +352,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   @Override
   public void output(JobId id, OutputStream sink) {
-    new ResultStream(this::result, content::open).write(id, sink);
+    new ResultStream(this::result, content.open()).write(id, sink);
   }
 
   /// Returns the next part of a job's result, waiting for up to one second for it to be ready.

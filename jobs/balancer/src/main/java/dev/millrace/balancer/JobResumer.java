@@ -22,7 +22,6 @@ import dev.millrace.model.task.JobHistory;
 import dev.millrace.net.Catalog;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,10 +42,9 @@ final class JobResumer {
   private final JobStarts starts;
   private final HistoricalCosts historicalCosts;
   private final boolean inCluster;
-  private final ReentrantLock resumeLock = new ReentrantLock();
 
   /// The argument for the `resumeAll` call that `resumeWhenAsked` deferred. Empty if none is due.
-  @GuardedBy("resumeLock")
+  @GuardedBy("this")
   private Optional<ResumeRule> pendingRule = Optional.empty();
 
   private volatile ResumeRule rule = ResumeRule.ALL;
@@ -118,25 +116,15 @@ final class JobResumer {
   }
 
   /// Defers [#resumeAll] until the next call of [#resumeIfDue].
-  void resumeWhenAsked(ResumeRule rule) {
-    resumeLock.lock();
-    try {
-      pendingRule = Optional.of(rule);
-    } finally {
-      resumeLock.unlock();
-    }
+  synchronized void resumeWhenAsked(ResumeRule rule) {
+    pendingRule = Optional.of(rule);
   }
 
-  void resumeIfDue() {
-    resumeLock.lock();
-    try {
-      if (pendingRule.isPresent()) {
-        ResumeRule found = pendingRule.get();
-        pendingRule = Optional.empty();
-        resumeAll(found);
-      }
-    } finally {
-      resumeLock.unlock();
+  synchronized void resumeIfDue() {
+    if (pendingRule.isPresent()) {
+      ResumeRule found = pendingRule.get();
+      pendingRule = Optional.empty();
+      resumeAll(found);
     }
   }
 
@@ -186,14 +174,9 @@ final class JobResumer {
 
   /// Tells the rule that the unfinished jobs were stopped on purpose, unless they were never
   /// resumed.
-  void stoppedNormally() {
-    resumeLock.lock();
-    try {
-      if (pendingRule.isEmpty()) {
-        rule.stoppedNormally(live.unfinished());
-      }
-    } finally {
-      resumeLock.unlock();
+  synchronized void stoppedNormally() {
+    if (pendingRule.isEmpty()) {
+      rule.stoppedNormally(live.unfinished());
     }
   }
 }

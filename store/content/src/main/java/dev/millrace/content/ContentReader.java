@@ -27,6 +27,11 @@ public interface ContentReader {
   ///   `IOException` as the cause
   void transferTo(long position, long length, OutputStream sink);
 
+  /// Returns the whole content as a stream without a buffer.
+  default InputStream stream() {
+    return stream(0, sizeBytes(), () -> {});
+  }
+
   /// Returns `lengthBytes` bytes from `position` as a stream without a buffer.
   default InputStream stream(long position, long lengthBytes, Runnable onClose) {
     return new BlockInput() {

@@ -8,8 +8,7 @@ import dev.millrace.model.Extent;
 import dev.millrace.model.Manifest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the chunks (sections) of a file that is being written to the nodes that store them, a few
@@ -26,18 +25,16 @@ final class InFlightChunks {
   private final ChunkSender sender;
   private final ChunkAllocator allocator;
   private final boolean overNetwork;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
 
   /// The extents (chunk ids and lengths) in file order. An element is null until its chunk has been
   /// stored.
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private final List<@Nullable Extent> extents = new ArrayList<>();
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private int inFlight;
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private @Nullable MillraceException failure;
 
   InFlightChunks(ChunkAllocator allocator, ReplicaWriter replicaWriter) {
@@ -49,26 +46,18 @@ final class InFlightChunks {
   /// Whether the writer's next chunk should be *early*, which means that sending starts while the
   /// writer is still filling it. Returns true in a cluster when few chunks are in flight, because
   /// the network link might otherwise sit idle.
-  boolean wantsEarlyChunk() {
-    lock.lock();
-    try {
-      return overNetwork && inFlight < MAX_IN_FLIGHT - 1;
-    } finally {
-      lock.unlock();
-    }
+  synchronized boolean wantsEarlyChunk() {
+    return overNetwork && inFlight < MAX_IN_FLIGHT - 1;
   }
 
   /// Waits until another chunk may be sent, and counts that chunk as in flight. Fails if an earlier
   /// chunk has failed, or if there is nowhere to store chunks.
   void awaitCapacity() {
     allocator.check();
-    lock.lock();
-    try {
+    synchronized (this) {
       awaitAtMost(MAX_IN_FLIGHT - 1);
       throwIfFailed();
       inFlight++;
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -77,12 +66,9 @@ final class InFlightChunks {
   /// @param releaseBuffer runs when the buffer is no longer used
   void send(ChunkSender.SizedChunk sized, Runnable releaseBuffer) {
     int index;
-    lock.lock();
-    try {
+    synchronized (this) {
       index = extents.size();
       extents.add(null);
-    } finally {
-      lock.unlock();
     }
     Thread.ofVirtual()
         .name("millrace-send")
@@ -119,97 +105,75 @@ final class InFlightChunks {
     return new MillraceException(ErrorCode.BUG, "chunk: the thread that sent it died: see the log");
   }
 
-  private void recordOutcome(
+  private synchronized void recordOutcome(
       int index, @Nullable Extent extent, @Nullable MillraceException error) {
-    lock.lock();
-    try {
-      extents.set(index, extent);
-      if (failure == null) {
-        failure = error;
-      }
-      inFlight--;
-      changed.signalAll();
-    } finally {
-      lock.unlock();
+    extents.set(index, extent);
+    if (failure == null) {
+      failure = error;
     }
+    inFlight--;
+    notifyAll();
   }
 
   /// Checks that no chunk has failed.
   ///
   /// @throws MillraceException the first chunk's failure, if any has failed
-  void throwIfFailed() {
-    lock.lock();
-    try {
-      if (failure != null) {
-        // Wrap the failure to include this thread's stack trace.
-        throw new MillraceException(failure.code(), String.valueOf(failure.getMessage()), failure);
-      }
-    } finally {
-      lock.unlock();
+  synchronized void throwIfFailed() {
+    if (failure != null) {
+      // Wrap the failure to include this thread's stack trace.
+      throw new MillraceException(failure.code(), String.valueOf(failure.getMessage()), failure);
     }
   }
 
   /// Waits until one of the chunks in flight has been stored. Returns false if none is in flight.
-  boolean awaitArrival() {
-    lock.lock();
-    try {
-      int before = inFlight;
-      awaitAtMost(Math.max(0, before - 1));
-      throwIfFailed();
-      return before > 0;
-    } finally {
-      lock.unlock();
-    }
+  synchronized boolean awaitArrival() {
+    int before = inFlight;
+    awaitAtMost(Math.max(0, before - 1));
+    throwIfFailed();
+    return before > 0;
   }
 
   /// Waits until all chunks are stored, and returns the manifest, which lists them in file order.
-  Manifest awaitManifest() {
-    lock.lock();
-    try {
-      awaitAtMost(0);
-      throwIfFailed();
-      List<Extent> arrived = new ArrayList<>(extents.size());
-      for (Extent extent : extents) {
-        if (extent == null) {
-          throw new IllegalStateException("bug: a chunk neither arrived nor failed");
-        }
-        arrived.add(extent);
+  synchronized Manifest awaitManifest() {
+    awaitAtMost(0);
+    throwIfFailed();
+    List<Extent> arrived = new ArrayList<>(extents.size());
+    for (Extent extent : extents) {
+      if (extent == null) {
+        throw new IllegalStateException("bug: a chunk neither arrived nor failed");
       }
-      return allocator.manifest(arrived);
-    } finally {
-      lock.unlock();
+      arrived.add(extent);
     }
+    return allocator.manifest(arrived);
   }
 
   /// Waits for the chunks in flight, and then frees all of the writer's chunks.
   void abandon() {
-    List<Extent> arrived = new ArrayList<>();
-    lock.lock();
-    try {
-      if (failure == null) {
-        failure = abandoned();
-      }
-      while (inFlight > 0) {
-        changed.awaitUninterruptibly();
-      }
-      for (Extent extent : extents) {
-        if (extent != null) {
-          arrived.add(extent);
-        }
-      }
-      extents.clear();
-    } finally {
-      lock.unlock();
+    Waits.uninterrupted(this::stopSending);
+    allocator.free(takeArrived());
+  }
+
+  private synchronized void stopSending() throws InterruptedException {
+    if (failure == null) {
+      failure = abandoned();
     }
-    allocator.free(arrived);
+    while (inFlight > 0) {
+      wait();
+    }
+  }
+
+  private synchronized List<Extent> takeArrived() {
+    List<Extent> arrived = extents.stream().filter(Objects::nonNull).toList();
+    extents.clear();
+    return arrived;
   }
 
   /// Waits until at most `count` chunks are in flight, or a chunk has failed.
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private void awaitAtMost(int count) {
     try {
       while (inFlight > count && failure == null) {
-        changed.await();
+        wait();
       }
     } catch (InterruptedException e) {
       throw Waits.interrupted("write: interrupted while waiting for storage: try again", e);

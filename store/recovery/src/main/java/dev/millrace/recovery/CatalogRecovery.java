@@ -471,7 +471,7 @@ public final class CatalogRecovery {
 
   private InputStream stream(CatalogCopy copy) {
     ContentReader reader = content.open(RecoveryParts.stored(copy.content(), /* etag= */ ""));
-    return new ReaderStream(reader);
+    return reader.stream();
   }
 
   private static MillraceException tooEarly(CopyHistory history, Instant moment) {

@@ -20,6 +20,7 @@ import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.crypto.RecoveryCodec;
 import dev.millrace.wire.crypto.RecoveryHeader;
+import dev.millrace.wire.proto.RestoreClusterInfo;
 import dev.millrace.wire.restore.RestoreCalls;
 import dev.millrace.wire.volume.ShardHeader;
 import dev.millrace.wire.volume.VolumeEpoch;
@@ -134,7 +135,7 @@ public final class ClusterCopies {
 
   /// Asks one node for its state, and records either the response or that the node is missing.
   private void ask(NodeId node) {
-    RestoreCalls.ClusterInfo info;
+    RestoreClusterInfo info;
     try {
       info = peers.call(node, RestoreCalls.CLUSTER_INFO, Done.DONE, FIRST_RESPONSE);
     } catch (MillraceException e) {
@@ -144,7 +145,7 @@ public final class ClusterCopies {
       missing.add(node);
       return;
     }
-    if (info.hasCatalog()) {
+    if (info.getHasCatalog()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
           "catalog: master "
@@ -152,14 +153,14 @@ public final class ClusterCopies {
               + " still has one, which is newer than any copy: nothing was changed; run 'millrace masters recover --only-me' there, or stop that master and move its folder 'catalog' away");
     }
     respondingNodes.add(node);
-    info.absentDisks().forEach(path -> absentDisks.add(path + " of node " + node.brief()));
-    if (info.findsTagged()) {
+    info.getAbsentDisksList().forEach(path -> absentDisks.add(path + " of node " + node.brief()));
+    if (info.getFindsTagged()) {
       nodesSupportingTags.add(node);
     }
     // This master's cluster map may be too old to list all storage nodes. So count every storage
     // node that `node` knows as missing for now. The constructor removes those that responded.
-    missing.addAll(info.storageNodes());
-    lineage = Math.max(lineage, info.lineage());
+    info.getStorageNodesList().forEach(id -> missing.add(NodeId.parse(id)));
+    lineage = Math.max(lineage, info.getLineage());
   }
 
   private String missingNames() {

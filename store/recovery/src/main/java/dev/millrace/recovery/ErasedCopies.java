@@ -38,7 +38,7 @@ record ErasedCopies(ErasedList list, boolean damaged) {
     boolean damaged = false;
     ContentStore content = parts.contentWithoutCatalog();
     for (VersionSalvage.Salvaged copy : copies) {
-      try (InputStream bytes = new ReaderStream(content.open(RecoveryParts.stored(copy, "")))) {
+      try (InputStream bytes = content.open(RecoveryParts.stored(copy, "")).stream()) {
         list = list.plus(ErasedList.readFrom(bytes));
       } catch (IOException _) {
         damaged = true;

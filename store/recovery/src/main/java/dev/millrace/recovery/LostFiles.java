@@ -36,6 +36,6 @@ public record LostFiles(ContentStore lost, Files files) {
                 Optional.empty(),
                 _ -> {})
             .with(version.stored().file());
-    var _ = files.put(request, new ReaderStream(lost.open(version.stored())));
+    var _ = files.put(request, lost.open(version.stored()).stream());
   }
 }

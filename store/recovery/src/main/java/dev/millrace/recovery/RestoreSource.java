@@ -22,6 +22,7 @@ import dev.millrace.volumes.DiskStore;
 import dev.millrace.volumes.Disks;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.EncryptedChunk;
+import dev.millrace.wire.proto.RestoreClusterInfo;
 import dev.millrace.wire.restore.RestoreCalls;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,20 +49,18 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
         procedures.serve(RestoreCalls.CHUNK, (_, id) -> chunk(id)));
   }
 
-  private RestoreCalls.ClusterInfo clusterInfo() {
+  private RestoreClusterInfo clusterInfo() {
     ClusterMap map = view.map();
-    boolean master = map.member(view.self()).filter(self -> self.has(Role.MASTER)).isPresent();
-    // Report whether this is a master that still has a catalog, the catalog's generation number,
-    // the storage nodes, that TAGGED_HEADERS is supported (`true`), and the absent disks.
-    return new RestoreCalls.ClusterInfo(
-        master && CatalogFolder.lineage(catalog).isPresent(),
-        map.lineage(),
-        map.with(Role.STORAGE).stream().map(Member::id).toList(),
-        true,
-        // Absent disks don't matter on a node without the storage role.
-        map.member(view.self()).filter(self -> !self.has(Role.STORAGE)).isPresent()
-            ? List.of()
-            : absentDisks());
+    Optional<Member> self = map.member(view.self());
+    boolean master = self.filter(member -> member.has(Role.MASTER)).isPresent();
+    boolean storesNothing = self.filter(member -> !member.has(Role.STORAGE)).isPresent();
+    return RestoreClusterInfo.newBuilder()
+        .setHasCatalog(master && CatalogFolder.lineage(catalog).isPresent())
+        .setLineage(map.lineage())
+        .addAllStorageNodes(map.with(Role.STORAGE).stream().map(it -> it.id().toString()).toList())
+        .setFindsTagged(true)
+        .addAllAbsentDisks(storesNothing ? List.of() : absentDisks())
+        .build();
   }
 
   private List<String> absentDisks() {

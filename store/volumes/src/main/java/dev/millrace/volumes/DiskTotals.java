@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.ReentrantLock;
 
 /// Sums the statistics of all volumes on a disk. Each read visits only the volumes that have
 /// changed since the previous read. Thread-safe.
@@ -19,12 +18,11 @@ final class DiskTotals {
   final LongAdder statisticsComputations = new LongAdder();
 
   private final Set<DiskVolume> changed = ConcurrentHashMap.newKeySet();
-  private final ReentrantLock lock = new ReentrantLock();
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private Sum sum = Sum.ZERO;
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private final IdentityHashMap<DiskVolume, Sum> countedPerVolume = new IdentityHashMap<>();
 
   private record Sum(
@@ -50,50 +48,35 @@ final class DiskTotals {
     changed.add(volume);
   }
 
-  void add(DiskVolume volume) {
-    lock.lock();
-    try {
-      countedPerVolume.put(volume, Sum.ZERO);
-      changed.add(volume);
-    } finally {
-      lock.unlock();
-    }
+  synchronized void add(DiskVolume volume) {
+    countedPerVolume.put(volume, Sum.ZERO);
+    changed.add(volume);
   }
 
-  void remove(DiskVolume volume) {
-    lock.lock();
-    try {
-      sum = sum.plus(countedPerVolume.getOrDefault(volume, Sum.ZERO), -1);
-      countedPerVolume.remove(volume);
+  synchronized void remove(DiskVolume volume) {
+    sum = sum.plus(countedPerVolume.getOrDefault(volume, Sum.ZERO), -1);
+    countedPerVolume.remove(volume);
+    changed.remove(volume);
+  }
+
+  synchronized StoreUsage read(DiskInfo disk) {
+    for (DiskVolume volume : List.copyOf(changed)) {
       changed.remove(volume);
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  StoreUsage read(DiskInfo disk) {
-    lock.lock();
-    try {
-      for (DiskVolume volume : List.copyOf(changed)) {
-        changed.remove(volume);
-        Sum before = countedPerVolume.get(volume);
-        if (before != null) {
-          Sum now = Sum.of(volume.usage());
-          countedPerVolume.put(volume, now);
-          sum = sum.plus(before, -1).plus(now, 1);
-        }
+      Sum before = countedPerVolume.get(volume);
+      if (before != null) {
+        Sum now = Sum.of(volume.usage());
+        countedPerVolume.put(volume, now);
+        sum = sum.plus(before, -1).plus(now, 1);
       }
-      return new StoreUsage(
-          List.of(disk),
-          sum.volumes(),
-          sum.chunks(),
-          sum.liveBytes(),
-          sum.garbageBytes(),
-          sum.damagedChunks(),
-          appends.sum(),
-          syncs.sum());
-    } finally {
-      lock.unlock();
     }
+    return new StoreUsage(
+        List.of(disk),
+        sum.volumes(),
+        sum.chunks(),
+        sum.liveBytes(),
+        sum.garbageBytes(),
+        sum.damagedChunks(),
+        appends.sum(),
+        syncs.sum());
   }
 }

@@ -1,13 +1,11 @@
 package dev.millrace.testkit;
 
-import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.CatalogMaster;
 import java.time.Duration;
-import java.util.Optional;
 
 /// A master that always leads.
 record OnlyMaster(Catalog tables) implements CatalogMaster {
@@ -19,11 +17,6 @@ record OnlyMaster(Catalog tables) implements CatalogMaster {
   @Override
   public <R> R query(CatalogQuery<R> query) {
     return tables.query(query);
-  }
-
-  @Override
-  public Optional<NodeId> leader() {
-    return Optional.empty();
   }
 
   @Override

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,7 +52,7 @@ final class DutyStates {
   private final Clock clock;
   private final ActiveRuns runs;
   private final Optional<Path> file;
-  private final ReentrantLock saving = new ReentrantLock();
+  private final Object saving = new Object();
 
   @GuardedBy("this")
   private final Map<Duty, Entry> entries = new EnumMap<>(Duty.class);
@@ -226,15 +225,14 @@ final class DutyStates {
   /// than the log.
   void save() {
     if (file.isPresent()) {
-      saving.lock();
-      try {
-        Path fresh =
-            Files.writeString(Path.of(file.get() + ".new"), DutyState.write(all(Map.of())));
-        Files.move(fresh, file.get(), StandardCopyOption.ATOMIC_MOVE);
-      } catch (IOException e) {
-        LOG.warn("event=duties-not-saved file={} reason=\"{}\"", file.get(), e.toString());
-      } finally {
-        saving.unlock();
+      synchronized (saving) {
+        try {
+          Path fresh =
+              Files.writeString(Path.of(file.get() + ".new"), DutyState.write(all(Map.of())));
+          Files.move(fresh, file.get(), StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+          LOG.warn("event=duties-not-saved file={} reason=\"{}\"", file.get(), e.toString());
+        }
       }
     }
   }

@@ -284,11 +284,6 @@ public final class RemoteCatalog implements Catalog {
     }
 
     @Override
-    public Optional<NodeId> leader() {
-      return view.map().leader();
-    }
-
-    @Override
     public void close() {}
   }
 }

@@ -9,17 +9,18 @@ import dev.millrace.wire.access.Access.Operation;
 import dev.millrace.wire.access.ChunkToken;
 import dev.millrace.wire.access.Grant;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 
 /// Authorizes chunk requests to one storage node. Each request carries a token that a master
 /// issued, and a *proof*: a signature made with the key that belongs to that token. The token and
 /// its key together are a `Grant`. Thread-safe.
 final class ChunkGuard {
-  private final TokenKeys keys;
+  private final IntFunction<Optional<TokenKey>> keys;
   private final LongSupplier leaderMillis;
 
   /// @param leaderMillis this node's estimate of the leader's time
-  ChunkGuard(TokenKeys keys, LongSupplier leaderMillis) {
+  ChunkGuard(IntFunction<Optional<TokenKey>> keys, LongSupplier leaderMillis) {
     this.keys = keys;
     this.leaderMillis = leaderMillis;
   }
@@ -57,7 +58,7 @@ final class ChunkGuard {
   /// many keys. The next hour is included because a master's clock may be ahead.
   private Optional<TokenKey> key(int number) {
     int now = TokenIssuer.keyNumber(leaderMillis.getAsLong());
-    return Math.abs(number - now) <= 1 ? keys.key(number) : Optional.empty();
+    return Math.abs(number - now) <= 1 ? keys.apply(number) : Optional.empty();
   }
 
   private static void checkPermitted(SignedSummary.OfRequest request, Access access) {

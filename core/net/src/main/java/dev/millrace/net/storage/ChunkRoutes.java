@@ -112,7 +112,7 @@ public final class ChunkRoutes implements HttpHandler {
     this.tls = tls;
     this.admission = admission;
     this.keyCache = new TokenKeyCache(view, peers);
-    this.guard = new ChunkGuard(keyCache, view::leaderMillis);
+    this.guard = new ChunkGuard(keyCache::key, view::leaderMillis);
     this.replayFilter =
         new ReplayFilter(ReplayFilter.MAX_NONCES, ReplayFilter.MAX_TOKENS, view::leaderMillis);
     this.streams = new ChunkStreams(this.chunks, others, peers, admission);

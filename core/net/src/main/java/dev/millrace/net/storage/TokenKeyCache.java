@@ -14,7 +14,7 @@ import java.util.Optional;
 /// ahead of time, so that requests don't wait during an election. Thread-safe.
 ///
 /// Each hour has its own key, whose number is the count of hours since 1970.
-final class TokenKeyCache implements TokenKeys {
+final class TokenKeyCache {
   /// The cache holds the keys of the last hour, this one and the next, and one to be replaced.
   private static final int CACHED_KEYS = 4;
 
@@ -33,8 +33,7 @@ final class TokenKeyCache implements TokenKeys {
     key(now + 1);
   }
 
-  @Override
-  public Optional<TokenKey> key(int number) {
+  Optional<TokenKey> key(int number) {
     ClusterMap map = view.map();
     KeyName name =
         KeyName.newBuilder()

@@ -2,7 +2,6 @@ package dev.millrace.wire.restore;
 
 import com.google.protobuf.ByteString;
 import dev.millrace.model.ChunkId;
-import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.wire.ChunkInfo;
@@ -14,7 +13,6 @@ import dev.millrace.wire.peer.Service;
 import dev.millrace.wire.proto.RestoreChunk;
 import dev.millrace.wire.proto.RestoreChunkId;
 import dev.millrace.wire.proto.RestoreClusterInfo;
-import java.util.List;
 
 /// The remote calls with which a master that has lost the catalog (the metadata database) restores
 /// it from the chunks that other nodes store. They are read-only, and don't need a leader.
@@ -30,29 +28,12 @@ public final class RestoreCalls {
       Codec.of(RestoreChunkId.parser(), RestoreCalls::message, RestoreCalls::id);
 
   /// Asks a node what it knows about its cluster.
-  public static final Procedure<Done, ClusterInfo> CLUSTER_INFO =
+  public static final Procedure<Done, RestoreClusterInfo> CLUSTER_INFO =
       new Procedure<>(
           Service.BULK_ORDERS,
           "restore-knowledge",
           Codec.NOTHING,
-          Codec.of(
-              RestoreClusterInfo.parser(),
-              known ->
-                  RestoreClusterInfo.newBuilder()
-                      .setHasCatalog(known.hasCatalog())
-                      .setLineage(known.lineage())
-                      .setFindsTagged(known.findsTagged())
-                      .addAllAbsentDisks(known.absentDisks())
-                      .addAllStorageNodes(
-                          known.storageNodes().stream().map(NodeId::toString).toList())
-                      .build(),
-              message ->
-                  new ClusterInfo(
-                      message.getHasCatalog(),
-                      message.getLineage(),
-                      message.getStorageNodesList().stream().map(NodeId::parse).toList(),
-                      message.getFindsTagged(),
-                      message.getAbsentDisksList())));
+          Codec.of(RestoreClusterInfo.parser()));
 
   /// Returns a page of the node's readable chunk headers, starting after the given chunk.
   public static final Procedure<ChunkId, Page<ChunkInfo>> HEADERS =
@@ -76,26 +57,6 @@ public final class RestoreCalls {
           "restore-chunk",
           CHUNK_ID,
           Codec.of(RestoreChunk.parser(), RestoreCalls::writeChunk, RestoreCalls::encrypted));
-
-  /// What a node knows about its cluster.
-  ///
-  /// @param hasCatalog whether it is a master with a catalog, which may be damaged
-  /// @param lineage a counter in its cluster map (its list of members), which increases each time
-  ///   the catalog is restored or recovered
-  /// @param storageNodes the storage nodes in that map
-  /// @param findsTagged whether it supports [#TAGGED_HEADERS]
-  /// @param absentDisks the paths of its disks that are missing
-  public record ClusterInfo(
-      boolean hasCatalog,
-      long lineage,
-      List<NodeId> storageNodes,
-      boolean findsTagged,
-      List<String> absentDisks) {
-    public ClusterInfo {
-      storageNodes = List.copyOf(storageNodes);
-      absentDisks = List.copyOf(absentDisks);
-    }
-  }
 
   private RestoreCalls() {}
 

@@ -1,5 +1,6 @@
 package dev.millrace.wire.task;
 
+import static com.google.protobuf.CodedOutputStream.computeUInt64SizeNoTag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.Bytes;
@@ -42,20 +43,12 @@ public final class FileTable {
   /// Returns the size of a file's entry in the table.
   public static int sizeBytes(TaskFile file) {
     int name = file.name().getBytes(UTF_8).length;
-    return varintBytes(name)
+    return computeUInt64SizeNoTag(name)
         + name
         + ID_BYTES
-        + varintBytes(file.sizeBytes())
+        + computeUInt64SizeNoTag(file.sizeBytes())
         + MD5_BYTES
-        + varintBytes(file.extents());
-  }
-
-  private static int varintBytes(long number) {
-    int bytes = 1;
-    for (long rest = number >>> 7; rest != 0; rest >>>= 7) {
-      bytes++;
-    }
-    return bytes;
+        + computeUInt64SizeNoTag(file.extents());
   }
 
   public static Bytes write(List<TaskFile> files) {

@@ -10,72 +10,36 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.net.LostChunks;
 import dev.millrace.net.VolumeLeases;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// The operations on stored file contents that the balancer (job scheduler) needs. Thread-safe.
-public interface JobContent {
-  /// Creates the key with which a new job's output is encrypted.
-  WrappedKey newSessionKey();
-
-  /// Whether the content has as many copies as the storage policy requires.
-  boolean hasAllCopies(Content content, StoragePolicy policy);
-
-  /// The chunks that the store has lost.
-  LostChunks lostChunks();
-
-  /// Opens a result for a reader in the balancer's own process. In a cluster, this fails with
-  /// KEY_MISSING, because the balancer has no keys.
-  ContentReader open(Stored stored);
-
-  /// Returns the implementation for a standalone node.
-  static JobContent of(ContentStore store) {
-    return new JobContent() {
-      @Override
-      public WrappedKey newSessionKey() {
-        return store.newDataKey();
-      }
-
-      @Override
-      public boolean hasAllCopies(Content content, StoragePolicy policy) {
-        return store.hasAllCopies(content, policy);
-      }
-
-      @Override
-      public LostChunks lostChunks() {
-        return store.losses();
-      }
-
-      @Override
-      public ContentReader open(Stored stored) {
-        return store.open(stored);
-      }
-    };
+///
+/// @param newSessionKey creates the key with which a new job's output is encrypted
+/// @param hasAllCopies whether content has as many copies as a storage policy requires
+/// @param lostChunks the chunks that the store has lost
+/// @param open opens a result for a reader in the balancer's own process
+public record JobContent(
+    Supplier<WrappedKey> newSessionKey,
+    BiPredicate<Content, StoragePolicy> hasAllCopies,
+    Supplier<LostChunks> lostChunks,
+    Function<Stored, ContentReader> open) {
+  /// Returns the operations of a standalone node.
+  public static JobContent of(ContentStore store) {
+    return new JobContent(store::newDataKey, store::hasAllCopies, store::losses, store::open);
   }
 
-  /// Returns the implementation for a cluster's primary balancer, which has no keys and so can't
-  /// open content.
-  static JobContent withoutKeys(Supplier<WrappedKey> sessionKeys, VolumeLeases leases) {
-    return new JobContent() {
-      @Override
-      public WrappedKey newSessionKey() {
-        return sessionKeys.get();
-      }
-
-      @Override
-      public boolean hasAllCopies(Content content, StoragePolicy policy) {
-        return leases.hasAllCopies(content, policy);
-      }
-
-      @Override
-      public LostChunks lostChunks() {
-        return leases.losses();
-      }
-
-      @Override
-      public ContentReader open(Stored stored) {
-        throw new MillraceException(
-            ErrorCode.KEY_MISSING, "result: a balancer has no keys: read it at a gateway");
-      }
-    };
+  /// Returns the operations of a cluster's primary balancer. It has no keys, so `open` fails with
+  /// KEY_MISSING.
+  public static JobContent withoutKeys(Supplier<WrappedKey> sessionKeys, VolumeLeases leases) {
+    return new JobContent(
+        sessionKeys,
+        leases::hasAllCopies,
+        leases::losses,
+        _ -> {
+          throw new MillraceException(
+              ErrorCode.KEY_MISSING, "result: a balancer has no keys: read it at a gateway");
+        });
   }
 }

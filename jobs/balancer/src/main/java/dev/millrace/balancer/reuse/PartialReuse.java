@@ -94,7 +94,7 @@ public final class PartialReuse {
   /// bucket requires.
   private boolean hasAllCopies(Admitted job, ReusableJob earlier) {
     Bucket target = catalog.query(new CatalogQuery.GetBucket(job.spec().outputBucket()));
-    return store.hasAllCopies(earlier.answer().stored().content(), target.policy());
+    return store.hasAllCopies().test(earlier.answer().stored().content(), target.policy());
   }
 
   /// Returns a job's specification with its inputs, or empty if the job was removed.

@@ -133,7 +133,7 @@ public final class ResultReuse {
       return switch (recorded.location()) {
         case RecordedResult.One(ObjectRef ref) ->
             catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
-                && store.hasAllCopies(version.stored().content(), target.policy());
+                && store.hasAllCopies().test(version.stored().content(), target.policy());
         case RecordedResult.Many many -> {
           BucketName origin =
               catalog.query(new CatalogQuery.GetJob(recorded.job())).spec().outputBucket();
@@ -153,7 +153,7 @@ public final class ResultReuse {
   /// Whether any file of a result is lost. The record doesn't include the files' bucket, so every
   /// bucket is searched for their prefix.
   private boolean hasLostFile(RecordedResult.Many result) {
-    LostChunks losses = store.lostChunks();
+    LostChunks losses = store.lostChunks().get();
     if (!losses.anyMayBeLost()) {
       return false;
     }

@@ -9,7 +9,6 @@ import dev.millrace.net.VolunteerLedger;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +28,7 @@ public final class ReputationSync {
 
   private final Guard guard;
   private final Clock clock;
-  private final ReentrantLock exchanging = new ReentrantLock();
+
   private volatile VolunteerLedger ledger = VolunteerLedger.NONE;
   private volatile long lastRefreshNanos;
 
@@ -71,20 +70,15 @@ public final class ReputationSync {
     }
   }
 
-  private void saveAndReload() {
-    exchanging.lock();
-    try {
-      lastRefreshNanos = clock.nanoTime();
-      List<VolunteerVerdict> verdicts = guard.locked(VolunteerTrust::unsavedVerdicts);
-      // This one call both saves the verdicts and returns the updated reputations. It blocks, so it
-      // runs outside the guard's lock. Verdicts that arrive in the meantime stay unsaved.
-      Map<VolunteerId, VolunteerReputation> stored = ledger.record(verdicts);
-      guard.locked(trust -> {
-        trust.markSaved(verdicts.size(), stored);
-        return true;
-      });
-    } finally {
-      exchanging.unlock();
-    }
+  private synchronized void saveAndReload() {
+    lastRefreshNanos = clock.nanoTime();
+    List<VolunteerVerdict> verdicts = guard.locked(VolunteerTrust::unsavedVerdicts);
+    // This one call both saves the verdicts and returns the updated reputations. It blocks, so it
+    // runs outside the guard's lock. Verdicts that arrive in the meantime stay unsaved.
+    Map<VolunteerId, VolunteerReputation> stored = ledger.record(verdicts);
+    guard.locked(trust -> {
+      trust.markSaved(verdicts.size(), stored);
+      return true;
+    });
   }
 }

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -39,7 +38,7 @@ final class VolumeMapRefresher {
   private final Clock clock;
   private final AtomicLong lastRefreshNanos;
   private final Supplier<Set<VolumeId>> outputs;
-  private final ReentrantLock reading = new ReentrantLock();
+  private final Object reading = new Object();
   private volatile VolumeLocations locations = VolumeLocations.NONE;
 
   /// The highest volume id seen so far. Ids increase, so new volumes are listed after it.
@@ -69,13 +68,12 @@ final class VolumeMapRefresher {
         || !locations.containsAll(needed)) {
       NavigableSet<VolumeId> unreadVolumes = new TreeSet<>(outputs.get());
       unreadVolumes.addAll(needed);
-      reading.lock();
-      try {
-        refresh(unreadVolumes);
-      } catch (MillraceException e) {
-        LOG.debug("event=volume-map-kept reason=\"{}\"", e.getMessage());
-      } finally {
-        reading.unlock();
+      synchronized (reading) {
+        try {
+          refresh(unreadVolumes);
+        } catch (MillraceException e) {
+          LOG.debug("event=volume-map-kept reason=\"{}\"", e.getMessage());
+        }
       }
     }
     return locations;

@@ -6,7 +6,6 @@ import dev.millrace.base.ReadBarrier;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.state.CatalogCore;
 import dev.millrace.model.MasterId;
-import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
@@ -257,11 +256,6 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
   /// Returns the identity under which a master votes in this Raft group.
   VoterIdentity voterOf(MasterId master) {
     return new VoterIdentity(lineage(), replica.voter().group(), master);
-  }
-
-  @Override
-  public Optional<NodeId> leader() {
-    return replica.leader();
   }
 
   @Override

@@ -10,7 +10,6 @@ import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.catalog.state.CatalogCore;
 import dev.millrace.catalog.state.CatalogView;
 import dev.millrace.catalog.state.Queries;
-import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
@@ -222,11 +221,6 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     DutyRun.progressed();
     RaftDivision division = requireRunning().division();
     return division.tables().read(view -> new Queries(view).execute(query));
-  }
-
-  @Override
-  public Optional<NodeId> leader() {
-    return Optional.of(config.self()); // the only member is always the leader
   }
 
   RaftDivision division() {

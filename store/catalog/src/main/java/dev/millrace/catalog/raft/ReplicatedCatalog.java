@@ -317,7 +317,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     return term.readIndex(requester.master());
   }
 
-  @Override
+  /// The last leader that this master knows of, or empty if it knows of none.
   public Optional<NodeId> leader() {
     return membership.replica().flatMap(Replica::leader);
   }

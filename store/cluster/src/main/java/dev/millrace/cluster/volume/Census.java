@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +49,7 @@ final class Census {
   private final VolumeWorklist worklist;
   private final BiConsumer<VolumeId, ChunkSet> onUnreferenced;
   private final Clock clock;
-  private final ReentrantLock countLock = new ReentrantLock();
+  private final Object countLock = new Object();
   private volatile long pauseEndNanos;
 
   /// Creates a census that counts nothing until `step` is called.
@@ -73,8 +72,7 @@ final class Census {
 
   /// Counts the volumes that are due.
   void step() {
-    countLock.lock();
-    try {
+    synchronized (countLock) {
       List<VolumeStatus> volumes = worklist.next(/* extraVolumes= */ List.of());
       StorageHosts hosts = storage.hosts();
       List<VolumeStatus> routine = new ArrayList<>();
@@ -95,8 +93,6 @@ final class Census {
       long now = clock.nanoTime();
       routine.sort(Comparator.comparingLong(it -> it.census().orElseThrow().takenNanos() - now));
       routine.forEach(this::countUnlessBackingOff);
-    } finally {
-      countLock.unlock();
     }
   }
 

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -191,7 +190,7 @@ final class Ledger {
   private final VolumeView<VolumeDeficit> deficits;
   private final Scope scope;
   private final Clock clock;
-  private final ReentrantLock countLock = new ReentrantLock();
+  private final Object countLock = new Object();
   private volatile Predicate<KeyFingerprint> hasKey = _ -> true;
   private volatile @Nullable LastCount last;
   private volatile @Nullable Policies policies;
@@ -298,14 +297,11 @@ final class Ledger {
   }
 
   private void refresh(Predicate<LastCount> due) {
-    countLock.lock();
-    try {
+    synchronized (countLock) {
       LastCount known = last;
       if (known == null || due.test(known)) {
         last = count();
       }
-    } finally {
-      countLock.unlock();
     }
   }
 
