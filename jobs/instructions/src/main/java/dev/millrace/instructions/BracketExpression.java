@@ -27,7 +27,9 @@ record BracketExpression(BitSet members, boolean complement, int end) {
       }
       if (pattern.startsWith("[:", at)) {
         int close = closing(pattern, at, ":]");
-        addClass(members, pattern.substring(at + 2, close));
+        PosixClasses.members(pattern.substring(at + 2, close))
+            .orElseThrow(() -> new BadPatternException("invalid character class name"))
+            .forEach(members::set);
         at = close + 2;
         continue;
       }
@@ -74,52 +76,6 @@ record BracketExpression(BitSet members, boolean complement, int end) {
         throw new BadPatternException("invalid collation character");
       }
       return new Element(pattern.charAt(at + 2), close + 2);
-    }
-  }
-
-  /// Adds the bytes of a character class such as `[:digit:]`. The upper bound of `BitSet.set` is
-  /// exclusive, hence the `+ 1`.
-  private static void addClass(BitSet members, String name) throws BadPatternException {
-    switch (name) {
-      case "digit" -> members.set('0', '9' + 1);
-      case "upper" -> members.set('A', 'Z' + 1);
-      case "lower" -> members.set('a', 'z' + 1);
-      case "alpha" -> addAll(members, "upper", "lower");
-      case "alnum" -> addAll(members, "alpha", "digit");
-      case "xdigit" -> {
-        addClass(members, "digit");
-        members.set('A', 'F' + 1);
-        members.set('a', 'f' + 1);
-      }
-      case "blank" -> {
-        members.set(' ');
-        members.set('\t');
-      }
-      case "space" -> {
-        members.set('\t', '\r' + 1);
-        members.set(' ');
-      }
-      case "graph" -> members.set('!', '~' + 1);
-      case "print" -> members.set(' ', '~' + 1);
-      case "cntrl" -> {
-        members.set(0, ' ');
-        members.set(0x7f);
-      }
-      case "punct" -> {
-        BitSet graph = new BitSet(BYTES);
-        addClass(graph, "graph");
-        BitSet alnum = new BitSet(BYTES);
-        addClass(alnum, "alnum");
-        graph.andNot(alnum);
-        members.or(graph);
-      }
-      default -> throw new BadPatternException("invalid character class name");
-    }
-  }
-
-  private static void addAll(BitSet members, String... names) throws BadPatternException {
-    for (String name : names) {
-      addClass(members, name);
     }
   }
 

@@ -5,6 +5,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
+import java.util.HexFormat;
 
 /// A buffered, forward-only reader of one compressed input file, used by the `decompress`
 /// instruction to parse headers and feed the decompressor. Multi-byte numbers are little-endian.
@@ -83,9 +84,8 @@ final class CompressedSource {
 
   /// Returns up to four of the next bytes in hexadecimal, for an error message.
   String peekHex() {
-    byte[] bytes = new byte[require(Integer.BYTES)];
-    System.arraycopy(buffer, from, bytes, 0, bytes.length);
-    return Text.hex(bytes);
+    int length = require(Integer.BYTES);
+    return HexFormat.of().formatHex(buffer, from, from + length);
   }
 
   int read8(String partName) {

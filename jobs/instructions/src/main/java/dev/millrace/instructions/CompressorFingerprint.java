@@ -28,14 +28,11 @@ final class CompressorFingerprint {
     return of(
         "gzip " + level,
         sample -> {
-          Deflater deflater = new Deflater(level, true);
-          try {
+          try (var deflater = new Deflater(level, /* nowrap= */ true)) {
             byte[] compressed = new byte[2 * sample.length];
             deflater.setInput(sample);
             deflater.finish();
             return Arrays.copyOf(compressed, deflater.deflate(compressed));
-          } finally {
-            deflater.end();
           }
         });
   }

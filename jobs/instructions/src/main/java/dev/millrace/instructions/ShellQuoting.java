@@ -1,5 +1,7 @@
 package dev.millrace.instructions;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.io.ByteArrayOutputStream;
 
 /// Quotes a file name as GNU tools do in messages with LC_ALL=C (coreutils manual, section
@@ -41,14 +43,14 @@ final class ShellQuoting {
       boolean visible = b >= ' ' && b < 127;
       // Switch between a plain '...' section and an escape section $'...' where necessary.
       if (!visible && !escaping) {
-        write(out, "'$'");
+        out.writeBytes("'$'".getBytes(US_ASCII));
         escaping = true;
       } else if (visible && escaping && b != '\'') {
-        write(out, "''");
+        out.writeBytes("''".getBytes(US_ASCII));
         escaping = false;
       }
       if (b == '\'') {
-        write(out, "'\\''");
+        out.writeBytes("'\\''".getBytes(US_ASCII));
         escaping = false;
       } else if (visible) {
         out.write(b);
@@ -64,11 +66,5 @@ final class ShellQuoting {
     }
     out.write('\'');
     return out.toByteArray();
-  }
-
-  private static void write(ByteArrayOutputStream out, String text) {
-    for (int i = 0; i < text.length(); i++) {
-      out.write(text.charAt(i));
-    }
   }
 }

@@ -3,9 +3,12 @@ package dev.millrace.instructions;
 import dev.millrace.instructions.BasicRegex.BadPatternException;
 import dev.millrace.instructions.RegexNode.At;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /// A regular expression that contains the word boundaries `\<` or `\>`, which RE2 can't express. A
 /// boundary depends on the bytes both before and after a position, and neither byte has to be part
@@ -58,44 +61,25 @@ final class WordBoundaryPattern implements LinePattern {
   /// Assigns each byte an equivalence class, numbered from 0. Bytes that no state distinguishes
   /// share a class. There are at most 256 classes, which are stored as unsigned bytes.
   private static byte[] byteClasses(List<State> states) {
-    List<BitSet> sets = new ArrayList<>();
-    BitSet words = new BitSet();
-    for (int b = 0; b < 256; b++) {
-      words.set(b, RegexNode.Side.of((byte) b) == RegexNode.Side.WORD);
-    }
-    sets.add(words);
+    Set<BitSet> sets = new HashSet<>();
     for (State state : states) {
-      if (state instanceof State.Step step && !sets.contains(step.set())) {
+      if (state instanceof State.Step step) {
         sets.add(step.set());
       }
     }
-    // Start with all bytes in class 0, and let each set split every class that it covers only in
-    // part. For example, the word characters split class 0 in two, and the set [0-9] then splits
-    // the digits from the other word characters.
-    int[] classOfByte = new int[256];
-    int count = 1;
-    for (BitSet set : sets) {
-      // `outside[c]` says whether class `c` has a byte outside the set. If so, its bytes inside the
-      // set move to a new class, whose number is `inside[c]` (-1 until the first of them moves).
-      int[] inside = new int[count];
-      Arrays.fill(inside, -1);
-      boolean[] outside = new boolean[count];
-      for (int b = 0; b < 256; b++) {
-        outside[classOfByte[b]] |= !set.get(b);
-      }
-      for (int b = 0; b < 256; b++) {
-        int byteClass = classOfByte[b];
-        if (set.get(b) && outside[byteClass]) {
-          inside[byteClass] = inside[byteClass] < 0 ? count++ : inside[byteClass];
-          classOfByte[b] = inside[byteClass];
-        }
-      }
+    // Two bytes are in one class if the same steps accept them, and both or neither belong to
+    // words.
+    record Behaviour(List<Boolean> accepted, RegexNode.Side side) {}
+    Map<Behaviour, Integer> classes = new HashMap<>();
+    byte[] classOfByte = new byte[256];
+    for (int b = 0; b < classOfByte.length; b++) {
+      int value = b;
+      var behaviour =
+          new Behaviour(
+              sets.stream().map(set -> set.get(value)).toList(), RegexNode.Side.of((byte) b));
+      classOfByte[b] = classes.computeIfAbsent(behaviour, _ -> classes.size()).byteValue();
     }
-    byte[] packed = new byte[256];
-    for (int b = 0; b < 256; b++) {
-      packed[b] = (byte) classOfByte[b];
-    }
-    return packed;
+    return classOfByte;
   }
 
   /// Creates the states. It works from the end of an expression to its beginning, so that a state's

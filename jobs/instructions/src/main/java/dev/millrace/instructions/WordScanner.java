@@ -1,8 +1,7 @@
 package dev.millrace.instructions;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import static dev.millrace.instructions.sort.LineEnds.HIGH_BITS;
+import static dev.millrace.instructions.sort.LineEnds.LONGS;
 
 /// Counts the line feeds and words in a sequence of bytes, as `wc` does with LC_ALL=C. Not
 /// thread-safe.
@@ -26,16 +25,7 @@ final class WordScanner {
   /// on the word count.
   static final int AFFECTS_WORDS = 4;
 
-  // The algorithm processes eight bytes at a time in one long, without a branch. It represents each
-  // class of bytes, such as white space, as a mask in which the top bit of every byte in that class
-  // is set.
-  //
-  // The FROM_n constants test for b >= n. For a byte b below 128, `b + (128 - n)` has its top bit
-  // set exactly when b >= n, and never carries into the next byte.
-  private static final VarHandle LONGS =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long ONES = 0x0101010101010101L;
-  private static final long HIGH_BITS = 0x8080808080808080L;
   private static final long LOW_BITS = 0x7f7f7f7f7f7f7f7fL;
   private static final long LINE_FEEDS = ONES * '\n';
   private static final long FROM_9 = ONES * (128 - 9);

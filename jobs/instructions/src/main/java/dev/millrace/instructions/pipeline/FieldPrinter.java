@@ -1,11 +1,12 @@
 package dev.millrace.instructions.pipeline;
 
+import static dev.millrace.instructions.sort.LineEnds.HIGH_BITS;
+import static dev.millrace.instructions.sort.LineEnds.LONGS;
+import static dev.millrace.instructions.sort.LineEnds.LOW_BITS;
+
 import dev.millrace.instructions.LineFilter;
 import dev.millrace.instructions.TextBlock;
 import dev.millrace.instructions.sort.LineEnds;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// Does the work of `awk '{print $7}'`, or of a `print` with several fields. Versions of `awk`
@@ -15,11 +16,6 @@ final class FieldPrinter implements LineFilter {
   /// The default separator: any number of spaces and tabs, which are ignored at the start of a
   /// line.
   static final int BLANKS = -1;
-
-  private static final VarHandle LONGS =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-  private static final long LOW_BITS = 0x0101010101010101L;
-  private static final long HIGH_BITS = 0x8080808080808080L;
 
   private final int separator;
   private final int[] printed;

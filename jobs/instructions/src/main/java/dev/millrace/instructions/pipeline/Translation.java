@@ -6,12 +6,12 @@ import static dev.millrace.instructions.pipeline.Tool.Trait.SQUEEZES_LINES;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.millrace.instructions.LineFilter;
+import dev.millrace.instructions.PosixClasses;
 import dev.millrace.instructions.TextBlock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -41,21 +41,6 @@ final class Translation {
           "\\[:(?<class>[a-z]+):]|\\[(?<fill>#)\\*]|(?<other>\\[(?:[:=]|#\\*))|(?<from>#)(?:-(?<to>#))?"
               .replace("#", CHARACTER),
           Pattern.DOTALL);
-
-  private static final Map<String, String> CLASSES =
-      Map.ofEntries(
-          Map.entry("alnum", "0-9A-Za-z"),
-          Map.entry("alpha", "A-Za-z"),
-          Map.entry("blank", "\t "),
-          Map.entry("cntrl", "\\000-\\037\\177"),
-          Map.entry("digit", "0-9"),
-          Map.entry("graph", "!-~"),
-          Map.entry("lower", "a-z"),
-          Map.entry("print", " -~"),
-          Map.entry("punct", "!-/:-@\\133-`{-~"),
-          Map.entry("space", "\t-\r "),
-          Map.entry("upper", "A-Z"),
-          Map.entry("xdigit", "0-9A-Fa-f"));
 
   private static final Set<String> CASES = Set.of("[:lower:]", "[:upper:]");
 
@@ -157,11 +142,11 @@ final class Translation {
         return Optional.empty();
       }
       if (element.group("class") != null) {
-        String members = CLASSES.get(element.group("class"));
-        if (members == null) {
+        Optional<IntStream> members = PosixClasses.members(element.group("class"));
+        if (members.isEmpty()) {
           return Optional.empty();
         }
-        values.addAll(expand(members).orElseThrow());
+        members.get().forEach(values::add);
       } else if (element.group("fill") != null) {
         values.addAll(List.of(value(element.group("fill")), FILL));
       } else {

@@ -12,10 +12,10 @@ public final class LineEnds {
   /// The padding that must follow the last line in an array. Its contents do not matter.
   public static final int SPARE_BYTES = 8;
 
-  static final VarHandle LONGS =
+  public static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-  static final long LOW_BITS = 0x0101010101010101L;
-  static final long HIGH_BITS = 0x8080808080808080L;
+  public static final long LOW_BITS = 0x0101010101010101L;
+  public static final long HIGH_BITS = 0x8080808080808080L;
 
   private final byte terminator;
   private final long pattern;
