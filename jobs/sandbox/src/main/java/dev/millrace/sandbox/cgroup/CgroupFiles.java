@@ -2,7 +2,6 @@ package dev.millrace.sandbox.cgroup;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -129,9 +128,7 @@ public final class CgroupFiles {
     try {
       Files.deleteIfExists(group);
       return true;
-    } catch (DirectoryNotEmptyException e) {
-      return false;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false; // EBUSY: a process has not fully ended
     }
   }

@@ -9,6 +9,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -157,11 +158,7 @@ final class CgroupsV1 implements CgroupFactory {
     }
 
     private Path base(Controller controller) {
-      Path base = bases.get(controller);
-      if (base == null) {
-        throw new IllegalStateException("bug: no controller " + controller);
-      }
-      return base;
+      return Objects.requireNonNull(bases.get(controller), controller.kernelName());
     }
 
     private Path file(Controller controller, String file) {

@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -107,6 +108,14 @@ public final class ExposedFiles {
     Path sibling = Files.createDirectories(Path.of(folder + suffix), mode("rwx------"));
     open(sibling, "rwx--x---");
     return sibling;
+  }
+
+  /// Creates a folder and its missing parents, so that the sandbox's user can list them.
+  public void createFolders(Path path) throws IOException {
+    if (!Files.isDirectory(path)) {
+      createFolders(Objects.requireNonNull(path.getParent()));
+      open(Files.createDirectory(path), "rwxr-x---");
+    }
   }
 
   /// Makes a file or folder private to the user that sandboxed programs run as.

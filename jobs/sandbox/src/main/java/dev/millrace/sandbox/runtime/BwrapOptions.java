@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// Builds the options for bubblewrap (`bwrap`), the Linux tool that sandboxes one execution of a
 /// program. The options are in the order in which bubblewrap applies them.
@@ -99,10 +100,7 @@ final class BwrapOptions {
         .filter(ImageRoot::isSystem)
         .ifPresent(root -> {
           options.addAll(hostFiles(view, exposedFiles));
-          view.shared().stream()
-              .filter(folder -> !root.overlaps(folder))
-              .forEach(folder ->
-                  options.addAll(List.of("--ro-bind", folder.toString(), folder.toString())));
+          addSharedFolders(options, view, root::overlaps);
         });
     add(options, "--proc /proc --dev /dev");
     long capacity = TemporaryFiles.capacityBytes(request.limits());
@@ -114,31 +112,24 @@ final class BwrapOptions {
     // container image that has its own mounts or working folder gets neither.
     if (request.image().map(ImageRoot::usesDefaultLayout).orElse(true)) {
       add(options, "--dir /tmp/out --symlink tmp/out /out");
-      options.addAll(
-          List.of(
-              "--ro-bind", PythonSite.folder(exposedFiles).toString(), PythonSite.SANDBOX_PATH));
+      addReadOnly(options, PythonSite.folder(exposedFiles), PythonSite.SANDBOX_PATH);
     }
     request.software().ifPresent(software -> addEnvironmentMounts(options, software));
     if (image.isPresent()) {
       // Millrace's own scripts need a few host programs, such as `sh`, that the image may lack.
-      options.addAll(
-          List.of("--ro-bind", HostTools.folder(exposedFiles).toString(), HostTools.MOUNT_POINT));
+      addReadOnly(options, HostTools.folder(exposedFiles), HostTools.MOUNT_POINT);
       options.addAll(image.get().bindOptions());
     } else {
       // Mount the extra folders that an administrator has configured, except those that overlap
       // the program's software environment.
-      view.shared().stream()
-          .filter(folder ->
-              request.software().stream().noneMatch(software -> software.overlaps(folder)))
-          .forEach(
-              folder -> options.addAll(List.of("--ro-bind", folder.toString(), folder.toString())));
+      addSharedFolders(
+          options, view, folder -> request.software().stream().anyMatch(it -> it.overlaps(folder)));
     }
     for (int i = 0; i < files.size(); i++) {
-      options.addAll(
-          List.of("--ro-bind", files.get(i).toString(), request.files().get(i).inside()));
+      addReadOnly(options, files.get(i), request.files().get(i).inside());
     }
     for (ReadOnlyFolder folder : request.folders()) {
-      options.addAll(List.of("--ro-bind", folder.host().toString(), folder.inside()));
+      addReadOnly(options, folder.host(), folder.inside());
     }
     options.addAll(extraOptions);
     add(options, "--remount-ro /dev --remount-ro /");
@@ -156,10 +147,22 @@ final class BwrapOptions {
   private static List<String> hostFiles(HostView view, ExposedFiles exposedFiles) {
     List<String> options = new ArrayList<>(view.options());
     view.installed().exposedPaths().forEach(file -> options.addAll(file.options()));
-    options.addAll(List.of("--ro-bind", exposedFiles.passwd().toString(), "/etc/passwd"));
-    options.addAll(List.of("--ro-bind", exposedFiles.group().toString(), "/etc/group"));
-    options.addAll(List.of("--ro-bind", exposedFiles.hosts().toString(), "/etc/hosts"));
+    addReadOnly(options, exposedFiles.passwd(), "/etc/passwd");
+    addReadOnly(options, exposedFiles.group(), "/etc/group");
+    addReadOnly(options, exposedFiles.hosts(), "/etc/hosts");
     return options;
+  }
+
+  /// Shows the worker's shared folders at their own paths, except for the `hidden` ones.
+  private static void addSharedFolders(
+      List<String> options, HostView view, Predicate<Path> hidden) {
+    view.shared().stream()
+        .filter(hidden.negate())
+        .forEach(folder -> addReadOnly(options, folder, folder.toString()));
+  }
+
+  private static void addReadOnly(List<String> options, Path host, String inside) {
+    options.addAll(List.of("--ro-bind", host.toString(), inside));
   }
 
   /// Mounts a software environment, such as a conda installation. The paths at which it was

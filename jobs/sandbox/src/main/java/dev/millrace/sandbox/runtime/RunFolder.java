@@ -70,7 +70,7 @@ final class RunFolder {
             .ensureSiblingFolder(PARENT_SUFFIX)
             .resolve(level == SandboxLevel.NONE ? name : randomName());
     cleanup.add(() -> remove(path));
-    createFolder(path.resolve("program"));
+    exposedFiles.createFolders(path.resolve("program"));
     readable.add(path);
     this.scratch = createScratch(path.resolve(SCRATCH), level);
     exposedFiles.giveToSandboxUser(scratch);
@@ -157,12 +157,12 @@ final class RunFolder {
   /// links, for two reasons: Python would look for a script's modules beside the original file, and
   /// `find` doesn't follow symbolic links.
   private void link(Path source, Path target) throws IOException {
-    createFolder(Objects.requireNonNull(target.getParent()));
+    exposedFiles.createFolders(Objects.requireNonNull(target.getParent()));
     try (Stream<Path> files = Files.walk(source)) {
       for (Path file : files.toList()) {
         Path link = target.resolve(source.relativize(file));
         if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
-          createFolder(link);
+          exposedFiles.createFolders(link);
           continue;
         }
         try {
@@ -171,13 +171,6 @@ final class RunFolder {
           Files.createSymbolicLink(link, file); // It has another owner or file system.
         }
       }
-    }
-  }
-
-  private void createFolder(Path folder) throws IOException {
-    if (!Files.isDirectory(folder)) {
-      createFolder(Objects.requireNonNull(folder.getParent()));
-      exposedFiles.open(Files.createDirectory(folder), "rwxr-x---");
     }
   }
 }

@@ -179,16 +179,9 @@ final class VisibleLimits {
   }
 
   private Path write(Path file, Object content) throws IOException {
-    createFolder(Objects.requireNonNull(file.getParent()));
+    exposedFiles.createFolders(Objects.requireNonNull(file.getParent()));
     exposedFiles.open(Files.writeString(file, content + "\n"), "r--r-----");
     return file;
-  }
-
-  private void createFolder(Path folder) throws IOException {
-    if (!Files.isDirectory(folder)) {
-      createFolder(Objects.requireNonNull(folder.getParent()));
-      exposedFiles.open(Files.createDirectory(folder), "rwxr-x---");
-    }
   }
 
   private static void bind(List<String> options, Path source, String inside) {
