@@ -58,4 +58,10 @@ public final class ByteUnits {
     String pattern = value < 10 ? "%.2f %s" : value < 100 ? "%.1f %s" : "%.0f %s";
     return String.format(Locale.ROOT, pattern, value, PREFIXES[prefix]);
   }
+
+  /// The size in the largest unit, up to TiB, that needs no rounding, such as `1536 MiB`.
+  public static String formatExactly(long bytes) {
+    int power = Math.min(Long.numberOfTrailingZeros(bytes) / 10, 4);
+    return (bytes >> (10 * power)) + " " + PREFIXES[power];
+  }
 }

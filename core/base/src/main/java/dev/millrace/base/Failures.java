@@ -15,6 +15,8 @@ public final class Failures {
           .filter(code -> code.kind() == ErrorCode.Kind.USER)
           .collect(Collectors.toUnmodifiableSet());
 
+  private static final Set<ErrorCode> ALL_ERRORS = Set.of(ErrorCode.values());
+
   private Failures() {}
 
   /// Returns the result of a step, or nothing if the step fails with this code.
@@ -32,6 +34,11 @@ public final class Failures {
       }
       return Optional.empty();
     }
+  }
+
+  /// The result of `step`, or empty if it throws a [MillraceException] with any code.
+  public static <T> Optional<T> emptyOnFailure(Supplier<T> step) {
+    return emptyOn(ALL_ERRORS, step);
   }
 
   /// Runs a step that may fail with this code, and returns whether it succeeded.

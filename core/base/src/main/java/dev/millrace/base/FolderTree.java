@@ -1,6 +1,7 @@
 package dev.millrace.base;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -14,6 +15,16 @@ public final class FolderTree {
   ///
   /// @throws MillraceException IO_ERROR
   public static void remove(Path folder) {
+    try {
+      delete(folder);
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR, "folder " + folder + ": can't be deleted: " + e + ": remove it", e);
+    }
+  }
+
+  /// Like [#remove], for callers that report I/O errors in their own way.
+  public static void delete(Path folder) throws IOException {
     if (!Files.exists(folder)) {
       return;
     }
@@ -21,9 +32,8 @@ public final class FolderTree {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }
-    } catch (IOException e) {
-      throw new MillraceException(
-          ErrorCode.IO_ERROR, "folder " + folder + ": can't be deleted: " + e + ": remove it", e);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
   }
 }

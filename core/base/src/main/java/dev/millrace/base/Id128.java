@@ -1,5 +1,8 @@
 package dev.millrace.base;
 
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// A 128-bit identifier, written as 32 lower-case hexadecimal digits. Identifiers are ordered as
@@ -29,6 +32,17 @@ public record Id128(long high, long low) implements Comparable<Id128> {
   private static MillraceException malformed(String text, @Nullable Throwable cause) {
     return MillraceException.invalid(
         "id '" + Text.printable(text) + "': invalid ID: use 32 hexadecimal digits", cause);
+  }
+
+  /// Reads the 16 bytes that [#writeTo] writes.
+  public static Id128 readFrom(DataInput in) throws IOException {
+    return new Id128(in.readLong(), in.readLong());
+  }
+
+  /// Writes the id as 16 bytes, the most significant one first.
+  public void writeTo(DataOutput out) throws IOException {
+    out.writeLong(high);
+    out.writeLong(low);
   }
 
   @Override

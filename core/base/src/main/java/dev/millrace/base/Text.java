@@ -26,6 +26,11 @@ public final class Text {
     return text.substring(0, splitsPair ? length - 1 : length);
   }
 
+  /// `text` with its first character in upper case.
+  public static String capitalized(String text) {
+    return text.isEmpty() ? text : Character.toUpperCase(text.charAt(0)) + text.substring(1);
+  }
+
   /// Makes `text` safe for one line of a terminal or log. Control characters, and bytes that
   /// weren't valid UTF-8 (see [RawText]), become `\xNN`. Text longer than 200 characters is
   /// truncated and ends with an ellipsis.

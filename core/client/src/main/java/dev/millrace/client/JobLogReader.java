@@ -10,7 +10,6 @@ import dev.millrace.model.ByteRange;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
-import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.TaskId;
@@ -152,13 +151,9 @@ public final class JobLogReader {
     long start = Clock.system().nanoTime();
     List<Listed> unread = new ArrayList<>();
     var all = ListRequest.all(BucketName.LOGS, job + "/" + only.map(task -> task + "/").orElse(""));
-    for (var next = Optional.of(all); next.isPresent(); ) {
-      ListPage page = files.list(next.get());
-      page.entries().stream()
-          .filter(entry -> !readLogs.contains(entry.version()))
-          .forEach(unread::add);
-      next = page.next().map(all::from);
-    }
+    all.entries(files::list)
+        .filter(entry -> !readLogs.contains(entry.version()))
+        .forEach(unread::add);
     // Once a listing needs several pages, list less often. If this one took 200 ms, the next may
     // start 2 seconds after this one did.
     if (readLogs.size() > Limits.PAGE_ENTRIES) {

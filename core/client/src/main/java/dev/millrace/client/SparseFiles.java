@@ -4,11 +4,11 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import dev.millrace.base.BlockOutput;
 import dev.millrace.base.NativeCall;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
@@ -88,7 +88,7 @@ public final class SparseFiles {
 
   /// Writes to a new, empty file, and skips blocks of zeros. Call [#end] to set the final length.
   /// Not thread-safe.
-  public static final class Writer extends OutputStream {
+  public static final class Writer extends BlockOutput {
     private final FileChannel channel;
     private long position;
     private boolean endsInHole;
@@ -96,11 +96,6 @@ public final class SparseFiles {
     /// @param channel an empty regular file, positioned at its beginning
     public Writer(FileChannel channel) {
       this.channel = channel;
-    }
-
-    @Override
-    public void write(int value) throws IOException {
-      write(new byte[] {(byte) value}, 0, 1);
     }
 
     @Override

@@ -48,34 +48,6 @@ public record Job(
     failures = List.copyOf(failures);
   }
 
-  /// Creates a job without an [ErrorInfo].
-  public Job(
-      JobId id,
-      JobSpec spec,
-      JobState state,
-      long createdMillis,
-      long endedMillis,
-      WrappedKey sessionKey,
-      Optional<VersionId> output,
-      Optional<String> failure,
-      List<TaskFailure> failures,
-      Optional<Provenance> provenance,
-      Optional<JobFiles> files) {
-    this(
-        id,
-        spec,
-        state,
-        createdMillis,
-        endedMillis,
-        sessionKey,
-        output,
-        failure,
-        failures,
-        provenance,
-        files,
-        Optional.empty());
-  }
-
   /// Whether the job failed or was cancelled so recently that its commands may still be handling
   /// SIGTERM, and may not have stored their logs yet.
   public boolean mayHaveStoppingRuns(long nowMillis) {
@@ -102,7 +74,8 @@ public record Job(
         /* failure= */ Optional.empty(),
         /* failures= */ List.of(),
         provenance,
-        /* files= */ Optional.empty());
+        /* files= */ Optional.empty(),
+        /* errorInfo= */ Optional.empty());
   }
 
   /// Returns a copy without the list of inputs. Use this when holding or sending many jobs, because
@@ -234,7 +207,8 @@ public record Job(
         failure,
         plain,
         provenance,
-        files);
+        files,
+        /* errorInfo= */ Optional.empty());
   }
 
   /// Returns the record to keep after one of the job's inputs was erased (permanently removed).
@@ -280,7 +254,8 @@ public record Job(
         /* failure= */ Optional.empty(),
         /* failures= */ List.of(),
         provenance.map(from -> from.withNodes(nodes)),
-        many);
+        many,
+        /* errorInfo= */ Optional.empty());
   }
 
   /// Returns a copy without a result, whose state is `now` and whose end time is `atMillis`.

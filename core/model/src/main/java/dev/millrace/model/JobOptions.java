@@ -22,25 +22,15 @@ public record JobOptions(
     Optional<Overwrite> overwrite) {
   public static final JobOptions USUAL = new JobOptions(TaskLimits.USUAL, false, Priority.NORMAL);
 
-  /// The options of a job that may replace any file.
-  public JobOptions(
-      TaskLimits limits,
-      boolean unsandboxed,
-      Priority priority,
-      VolunteerUse volunteers,
-      Optional<JobSandbox> sandbox) {
-    this(limits, unsandboxed, priority, volunteers, sandbox, Optional.empty());
-  }
-
-  /// Creates options without a sandbox setting, which the server fills in when it accepts the job.
-  public JobOptions(
-      TaskLimits limits, boolean unsandboxed, Priority priority, VolunteerUse volunteers) {
-    this(limits, unsandboxed, priority, volunteers, Optional.empty());
-  }
-
   /// The options of a job without volunteers.
   public JobOptions(TaskLimits limits, boolean unsandboxed, Priority priority) {
-    this(limits, unsandboxed, priority, VolunteerUse.NONE);
+    this(
+        limits,
+        unsandboxed,
+        priority,
+        VolunteerUse.NONE,
+        /* sandbox= */ Optional.empty(),
+        /* overwrite= */ Optional.empty());
   }
 
   public JobOptions with(VolunteerUse other) {

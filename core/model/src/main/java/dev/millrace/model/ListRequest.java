@@ -53,6 +53,11 @@ public record ListRequest(
             Optional.of(list.apply(this)),
             Optional::isPresent,
             page -> page.flatMap(ListPage::next).map(this::from).map(list))
-        .flatMap(Optional::stream);
+        .map(Optional::orElseThrow);
+  }
+
+  /// The entries of all [#pages].
+  public Stream<Listed> entries(Function<ListRequest, ListPage> list) {
+    return pages(list).flatMap(page -> page.entries().stream());
   }
 }

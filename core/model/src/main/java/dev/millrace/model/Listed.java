@@ -32,32 +32,6 @@ public record Listed(
   /// @param current whether a current file has them
   public record SharedContent(String id, boolean current) {}
 
-  /// Creates an entry that shares no content.
-  public Listed(
-      ObjectKey key,
-      VersionId version,
-      boolean current,
-      boolean deleteMarker,
-      long sizeBytes,
-      String etag,
-      long createdMillis,
-      FileAttributes file,
-      boolean nullVersion,
-      Optional<ImportOrigin> origin) {
-    this(
-        key,
-        version,
-        current,
-        deleteMarker,
-        sizeBytes,
-        etag,
-        createdMillis,
-        file,
-        nullVersion,
-        origin,
-        Optional.empty());
-  }
-
   /// Returns a copy with this value of `shared`.
   public Listed with(Optional<SharedContent> other) {
     return new Listed(

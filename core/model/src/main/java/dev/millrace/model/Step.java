@@ -118,32 +118,6 @@ public record Step(
     }
   }
 
-  /// Creates a step without environments.
-  public Step(
-      String name,
-      String run,
-      Optional<List<String>> entrypoint,
-      List<String> arguments,
-      Map<String, String> variables,
-      String workingDirectory,
-      Optional<ObjectRef> stdin,
-      List<Bind> binds,
-      List<String> temporaryDirectories,
-      int leaseSeconds) {
-    this(
-        name,
-        run,
-        entrypoint,
-        arguments,
-        variables,
-        workingDirectory,
-        stdin,
-        binds,
-        temporaryDirectories,
-        leaseSeconds,
-        List.of());
-  }
-
   /// @throws MillraceException INVALID_ARGUMENT
   public Step {
     if (name.length() > MAX_NAME_CHARS || name.chars().anyMatch(Character::isISOControl)) {
@@ -190,7 +164,8 @@ public record Step(
         /* stdin= */ Optional.empty(),
         /* binds= */ List.of(),
         /* temporaryDirectories= */ List.of(),
-        /* leaseSeconds= */ 0);
+        /* leaseSeconds= */ 0,
+        /* environments= */ List.of());
   }
 
   /// Returns the limits of a step with these cores and this memory. The other limits are generous

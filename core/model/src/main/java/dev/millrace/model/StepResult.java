@@ -38,7 +38,7 @@ public record StepResult(int exitStatus, long stdoutBytes, long stderrBytes, Lis
       long deepest = summary.stream().mapToLong(StepResult::depth).max().orElseThrow();
       summary =
           summary.stream()
-              .map(key -> depth(key) == deepest ? parent(key) : key)
+              .map(key -> depth(key) == deepest ? KeyPaths.parent(key) : key)
               .distinct()
               .toList();
     }
@@ -47,11 +47,6 @@ public record StepResult(int exitStatus, long stdoutBytes, long stderrBytes, Lis
 
   /// The number of names in a key: 0 for the empty key, 1 for `a` or `a/`, and 2 for `a/b`.
   private static long depth(String key) {
-    return key.isEmpty() ? 0 : 1 + parent(key).chars().filter(c -> c == '/').count();
-  }
-
-  /// The enclosing folder: `a/` for both `a/b` and `a/b/`, and the empty key for `a`.
-  private static String parent(String key) {
-    return key.substring(0, key.lastIndexOf('/', key.length() - 2) + 1);
+    return key.isEmpty() ? 0 : 1 + KeyPaths.parent(key).chars().filter(c -> c == '/').count();
   }
 }

@@ -1,6 +1,6 @@
 package dev.millrace.model;
 
-import dev.millrace.base.MillraceException;
+import dev.millrace.base.Failures;
 import java.util.Map;
 
 /// Handles the metadata of an unfinished upload's parts. Each part is a version in
@@ -22,10 +22,9 @@ public final class UploadPart {
     if (!version.bucket().equals(BucketName.UPLOADS)) {
       return version.bucket();
     }
-    try {
-      return new BucketName(version.stored().metadata().getOrDefault(TARGET, ""));
-    } catch (MillraceException e) {
-      return version.bucket(); // An administrator stored this file directly.
-    }
+    // An administrator stored this file directly.
+    return Failures.emptyOnFailure(
+            () -> new BucketName(version.stored().metadata().getOrDefault(TARGET, "")))
+        .orElse(version.bucket());
   }
 }

@@ -1,6 +1,6 @@
 package dev.millrace.gateway;
 
-import dev.millrace.base.MillraceException;
+import dev.millrace.base.Failures;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,10 +42,6 @@ final class MetricSource<T> {
   }
 
   private Optional<T> attempt() {
-    try {
-      return Optional.of(call.get());
-    } catch (MillraceException _) {
-      return Optional.empty();
-    }
+    return Failures.emptyOnFailure(() -> call.get());
   }
 }

@@ -150,10 +150,7 @@ public final class JournalingFiles implements Files {
   @Override
   public List<VersionId> moveFolder(BucketName bucket, String from, String to) {
     List<VersionId> sources =
-        ListRequest.all(bucket, from)
-            .pages(this::list)
-            .flatMap(page -> page.entries().stream().map(Listed::version))
-            .toList();
+        ListRequest.all(bucket, from).entries(this::list).map(Listed::version).toList();
     List<VersionId> moved = files().moveFolder(bucket, from, to);
     if (moved.size() == sources.size()) {
       for (int i = 0; i < moved.size(); i++) {

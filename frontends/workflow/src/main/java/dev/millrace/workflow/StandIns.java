@@ -1,17 +1,16 @@
 package dev.millrace.workflow;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.millrace.base.JavaFiles;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.local.LocalErrors;
 import dev.millrace.model.JobId;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -21,7 +20,6 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.ToIntFunction;
@@ -100,11 +98,7 @@ public final class StandIns implements AutoCloseable {
   }
 
   static String resource(String name) {
-    try (InputStream in = Objects.requireNonNull(StandIns.class.getResourceAsStream(name))) {
-      return new String(in.readAllBytes(), UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JavaFiles.resourceText(StandIns.class, name);
   }
 
   Path folder() {

@@ -193,7 +193,9 @@ final class ForeignWorkerTest {
             PROGRAM,
             offered.join().describe(PROGRAM, JobOptions.USUAL).digest(),
             JobOptions.USUAL,
-            1);
+            1,
+            Optional.empty(),
+            Optional.empty());
     var order =
         new TaskOrder(
             new AttemptId(1, job.job().value().high()),

@@ -144,7 +144,14 @@ final class JobCleanupTest {
             Optional.empty());
     catalog.execute(new CatalogCommand.RecordTasks(job, List.of(result), JobHistory.NONE, false));
     catalog.execute(
-        new CatalogCommand.EndJob(job, JobState.FAILED, "no", List.of(), true, JobHistory.NONE));
+        new CatalogCommand.EndJob(
+            job,
+            JobState.FAILED,
+            "no",
+            List.of(),
+            true,
+            JobHistory.NONE,
+            /* errorInfo= */ Optional.empty()));
     catalog.execute(
         new CatalogCommand.CommitVersion(
             BucketName.RESULTS,

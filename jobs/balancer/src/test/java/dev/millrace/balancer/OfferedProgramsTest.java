@@ -282,7 +282,9 @@ final class OfferedProgramsTest extends AbstractPluginTest {
             new Program.Executable("cat", Program.Cut.LINES, Optional.empty(), false, List.of()),
             Sha256.parse("00".repeat(32)),
             new JobOptions(TaskLimits.USUAL, true, Priority.NORMAL),
-            1);
+            1,
+            Optional.empty(),
+            Optional.empty());
     Equipment untested = new Equipment(1, 0, Map.of(), Map.of());
     WorkerOffer offer = TestValues.workerOffer(node(1), node(1), 1, 1, untested, 1);
     assertThat(offer.canRun(job)).isTrue();

@@ -165,8 +165,24 @@ final class SandboxLevelsTest {
     assertThat(job.sandboxLevel()).contains(RESTRICTED);
 
     JobOptions options = job.spec().options();
-    var task = new JobProgram(job.id(), program, Sha256.of(new byte[0]), options, 1);
-    var plain = new JobProgram(job.id(), command("cat"), Sha256.of(new byte[0]), options, 1);
+    var task =
+        new JobProgram(
+            job.id(),
+            program,
+            Sha256.of(new byte[0]),
+            options,
+            1,
+            Optional.empty(),
+            Optional.empty());
+    var plain =
+        new JobProgram(
+            job.id(),
+            command("cat"),
+            Sha256.of(new byte[0]),
+            options,
+            1,
+            Optional.empty(),
+            Optional.empty());
     String restricted = Equipment.entryOf(RESTRICTED);
     assertThat(offer(Map.of(restricted, true)).canRun(plain)).isTrue();
     assertThat(offer(Map.of(restricted, true)).canRun(task)).isTrue();
@@ -184,7 +200,8 @@ final class SandboxLevelsTest {
             Sha256.of(new byte[0]),
             JobOptions.USUAL,
             1,
-            Optional.of("arm64"));
+            Optional.of("arm64"),
+            Optional.empty());
     assertThat(Stream.of("arm64", "amd64").map(Equipment::entryOfImages))
         .map(entry -> offer(Map.of(Equipment.COMPLETE, true, entry, true)).canRun(task))
         .containsExactly(true, false);
@@ -196,7 +213,13 @@ final class SandboxLevelsTest {
     Program program = Step.of(List.of("true")).program(Optional.empty());
     var task =
         new JobProgram(
-            new JobId(new Id128(1, 2)), program, Sha256.of(new byte[0]), JobOptions.USUAL, 1);
+            new JobId(new Id128(1, 2)),
+            program,
+            Sha256.of(new byte[0]),
+            JobOptions.USUAL,
+            1,
+            Optional.empty(),
+            Optional.empty());
     assertThat(offer(Map.of(Equipment.COMPLETE, true)).canRun(task)).isFalse();
     assertThat(
             offer(Map.of(Equipment.COMPLETE, true, Equipment.STEP_ENVIRONMENTS, true)).canRun(task))

@@ -111,18 +111,6 @@ public record SandboxRequest(
     }
   }
 
-  /// Creates a request without an image.
-  public SandboxRequest(
-      List<String> command,
-      Map<String, String> environment,
-      List<ReadOnlyFile> files,
-      SandboxLimits limits,
-      Trust trust,
-      List<ReadOnlyFolder> folders,
-      Optional<EnvironmentFolder> software) {
-    this(command, environment, files, limits, trust, folders, software, Optional.empty());
-  }
-
   /// Creates a request that is either strict or unsandboxed.
   public SandboxRequest(
       List<String> command,
@@ -139,7 +127,8 @@ public record SandboxRequest(
         limits,
         unsandboxed ? Trust.UNSANDBOXED : Trust.STRICT,
         folders,
-        software);
+        software,
+        /* image= */ Optional.empty());
   }
 
   public boolean unsandboxed() {

@@ -44,7 +44,14 @@ final class QueryTest {
   void onlyAWorkerWithTheInstructionAndASandboxGetsIt() {
     var digest = new Sha256(Bytes.copyOf(new byte[32]));
     var job =
-        new JobProgram(JobId.parse("1".repeat(32)), QUERY.program(), digest, JobOptions.USUAL, 1);
+        new JobProgram(
+            JobId.parse("1".repeat(32)),
+            QUERY.program(),
+            digest,
+            JobOptions.USUAL,
+            1,
+            Optional.empty(),
+            Optional.empty());
     Map<String, String> programs = Map.of(Program.SQL, digest.toString());
     assertThat(worker(programs, true).canRun(job)).isTrue();
     assertThat(worker(programs, false).canRun(job)).isFalse();

@@ -122,7 +122,13 @@ final class TestWorker implements AutoCloseable {
     calls.add(call);
     Program program = new Program.Instruction("given", List.of("" + (calls.size() - 1)));
     return new JobProgram(
-        id, program, ResultKey.program(program, _ -> 1), JobOptions.USUAL, inputs);
+        id,
+        program,
+        ResultKey.program(program, _ -> 1),
+        JobOptions.USUAL,
+        inputs,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /// A part of an input that the order brings along.

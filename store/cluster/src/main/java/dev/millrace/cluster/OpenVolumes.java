@@ -2,6 +2,7 @@ package dev.millrace.cluster;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
@@ -166,11 +167,7 @@ public final class OpenVolumes implements VolumeLeases {
     }
 
     private static boolean holds(VolumeService node, Volume volume) {
-      try {
-        return node.holds(volume.storedAs(node.node()));
-      } catch (MillraceException _) {
-        return false;
-      }
+      return Failures.emptyOnFailure(() -> node.holds(volume.storedAs(node.node()))).orElse(false);
     }
 
     private boolean tryReopen(Volume volume) {

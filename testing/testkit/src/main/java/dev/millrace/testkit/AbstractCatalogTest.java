@@ -522,7 +522,14 @@ public abstract class AbstractCatalogTest extends AbstractConditionsTest {
     attempts.set(1, random.attempt(2));
     JobHistory last = new JobHistory(List.of(attempts.get(1)), List.of(random.work()));
     catalog.execute(
-        new CatalogCommand.EndJob(id, JobState.CANCELLED, "it: was: so", List.of(), false, last));
+        new CatalogCommand.EndJob(
+            id,
+            JobState.CANCELLED,
+            "it: was: so",
+            List.of(),
+            false,
+            last,
+            /* errorInfo= */ Optional.empty()));
     catalog.execute(new CatalogCommand.RecordTasks(id, List.of(), random.history(), false));
 
     assertThat(catalog.query(new CatalogQuery.GetHistory(id, 0)).attempts())

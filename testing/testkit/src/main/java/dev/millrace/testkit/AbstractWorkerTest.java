@@ -109,7 +109,8 @@ public abstract class AbstractWorkerTest {
 
   private static JobProgram job(Program program) {
     Sha256 digest = ResultKey.program(program, _ -> 1);
-    return new JobProgram(JOB, program, digest, JobOptions.USUAL, 1);
+    return new JobProgram(
+        JOB, program, digest, JobOptions.USUAL, 1, Optional.empty(), Optional.empty());
   }
 
   private InputPart input(String text) {
@@ -260,7 +261,9 @@ public abstract class AbstractWorkerTest {
   void anotherVersionOfAProgramIsNotRun() throws InterruptedException {
     Program program = command("cat");
     Sha256 other = ResultKey.program(command("cat -n"), _ -> 1);
-    JobProgram job = new JobProgram(JOB, program, other, JobOptions.USUAL, 1);
+    JobProgram job =
+        new JobProgram(
+            JOB, program, other, JobOptions.USUAL, 1, Optional.empty(), Optional.empty());
     TaskReport.Failed failed = fail(order(job, new TaskId(0, 0), List.of(input("a\n"))));
     assertThat(failed.code()).isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(failed.message()).contains("another version of '--exec 'cat''");
@@ -361,7 +364,13 @@ public abstract class AbstractWorkerTest {
     Program unknown = new Program.Instruction("unknown", List.of());
     JobProgram job =
         new JobProgram(
-            new JobId(new Id128(9, 9)), unknown, job(unknown).digest(), JobOptions.USUAL, 1);
+            new JobId(new Id128(9, 9)),
+            unknown,
+            job(unknown).digest(),
+            JobOptions.USUAL,
+            1,
+            Optional.empty(),
+            Optional.empty());
     assertThat(fail(order(job, new TaskId(0, 0), List.of(input("a\n")))).message())
         .contains("unknown");
     assertThat(written(finish(order(command("cat"), input("b\n"))))).isEqualTo("b\n");

@@ -54,7 +54,14 @@ final class SampleTasks {
     ObjectRef input = ObjectRef.current(BucketName.INPUTS, new ObjectKey("in"));
     return new TaskOrder(
         attempt,
-        new JobProgram(job, program, new Sha256(bytes(Sha256.BYTES)), JobOptions.USUAL, 9),
+        new JobProgram(
+            job,
+            program,
+            new Sha256(bytes(Sha256.BYTES)),
+            JobOptions.USUAL,
+            9,
+            Optional.empty(),
+            Optional.empty()),
         new TaskId(1, 5),
         new TaskOrder.Try(3, 2),
         1000,

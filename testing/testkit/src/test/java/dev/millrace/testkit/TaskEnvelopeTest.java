@@ -110,7 +110,14 @@ final class TaskEnvelopeTest {
     var order =
         new TaskOrder(
             ATTEMPT,
-            new JobProgram(SampleTasks.JOB, step, ORDER.job().digest(), ORDER.job().options(), 0),
+            new JobProgram(
+                SampleTasks.JOB,
+                step,
+                ORDER.job().digest(),
+                ORDER.job().options(),
+                0,
+                Optional.empty(),
+                Optional.empty()),
             ORDER.task(),
             ORDER.tried(),
             0,

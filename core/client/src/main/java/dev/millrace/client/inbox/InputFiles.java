@@ -52,8 +52,7 @@ public record InputFiles(KeyScope folder, List<Listed> files, Optional<Listed> l
             Limits.PAGE_ENTRIES);
     Iterator<Listed> entries =
         request
-            .pages(store::list)
-            .flatMap(page -> page.entries().stream())
+            .entries(store::list)
             .filter(it -> it.current() && !it.folderMarker())
             .filter(it -> filter.accepts(it.key().value().substring(folder.path().length())))
             .iterator();

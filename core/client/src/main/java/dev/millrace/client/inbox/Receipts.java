@@ -54,8 +54,7 @@ public record Receipts(Files files, KeyScope results) {
     String prefix = results.path() + FOLDER;
     return new Index(
         ListRequest.all(results.bucket(), prefix)
-            .pages(files::list)
-            .flatMap(page -> page.entries().stream())
+            .entries(files::list)
             .collect(
                 Collectors.toMap(it -> it.key().value().substring(prefix.length()), Listed::etag)));
   }

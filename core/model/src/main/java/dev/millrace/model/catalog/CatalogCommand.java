@@ -436,16 +436,6 @@ public sealed interface CatalogCommand<R>
       failures = List.copyOf(failures);
       Check.that(failures.size() <= Job.FAILURES, "%d failures", failures.size());
     }
-
-    public EndJob(
-        JobId id,
-        JobState state,
-        String failure,
-        List<TaskFailure> failures,
-        boolean keepTasks,
-        JobHistory history) {
-      this(id, state, failure, failures, keepTasks, history, Optional.empty());
-    }
   }
 
   /// Sets a failed job that kept its tasks to RUNNING again. Fails with NO_SUCH_JOB; with

@@ -139,8 +139,7 @@ public record FeedEntry(
       out.writeByte(List.of(Type.values()).indexOf(type));
       out.writeLong(timeMillis);
       out.writeUTF(key.value());
-      out.writeLong(version.value().high());
-      out.writeLong(version.value().low());
+      version.value().writeTo(out);
       out.writeBoolean(nullVersion);
       out.writeLong(sizeBytes);
       out.writeUTF(etag);
@@ -166,7 +165,7 @@ public record FeedEntry(
               Type.values()[in.readByte()],
               in.readLong(),
               new ObjectKey(in.readUTF()),
-              new VersionId(new Id128(in.readLong(), in.readLong())),
+              new VersionId(Id128.readFrom(in)),
               in.readBoolean(),
               in.readLong(),
               in.readUTF(),

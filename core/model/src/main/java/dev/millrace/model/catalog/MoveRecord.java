@@ -157,8 +157,7 @@ public record MoveRecord(
       out.writeLong(sequence);
       out.writeBoolean(copy.isPresent());
       for (VersionId id : Stream.concat(copy.stream(), versions.stream()).toList()) {
-        out.writeLong(id.value().high());
-        out.writeLong(id.value().low());
+        id.value().writeTo(out);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -173,10 +172,11 @@ public record MoveRecord(
       var to = new KeyScope(new BucketName(in.readUTF()), in.readUTF());
       long timeMillis = in.readLong();
       long sequence = in.readLong();
-      Optional<VersionId> copy = in.readBoolean() ? Optional.of(id(in)) : Optional.empty();
+      Optional<VersionId> copy =
+          in.readBoolean() ? Optional.of(new VersionId(Id128.readFrom(in))) : Optional.empty();
       List<VersionId> versions = new ArrayList<>();
       while (in.available() > 0) {
-        versions.add(id(in));
+        versions.add(new VersionId(Id128.readFrom(in)));
       }
       return new MoveRecord(from, to, timeMillis, sequence, versions, copy);
     } catch (IOException e) {
@@ -185,9 +185,5 @@ public record MoveRecord(
           "catalog: a move record is damaged: run 'millrace catalog restore'",
           e);
     }
-  }
-
-  private static VersionId id(DataInputStream in) throws IOException {
-    return new VersionId(new Id128(in.readLong(), in.readLong()));
   }
 }

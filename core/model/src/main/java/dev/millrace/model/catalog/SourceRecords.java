@@ -218,7 +218,7 @@ public final class SourceRecords {
     var bytes = new ByteArrayOutputStream();
     try (var out = new DataOutputStream(bytes)) {
       for (Source source : sources) {
-        write(source.version().value(), out);
+        source.version().value().writeTo(out);
         out.writeLong(source.content().sizeBytes());
         out.writeUTF(source.content().etag());
         out.writeLong(source.takenBytes());
@@ -226,7 +226,7 @@ public final class SourceRecords {
         int fields = source.mark().isPresent() ? 2 : source.producer().isPresent() ? 1 : 0;
         out.writeByte(fields + (source.chunk().isPresent() ? HAS_CHUNK : 0));
         if (source.producer().isPresent()) {
-          write(source.producer().get().value(), out);
+          source.producer().get().value().writeTo(out);
         }
         if (source.mark().isPresent()) {
           out.writeInt(source.mark().get());
@@ -247,7 +247,7 @@ public final class SourceRecords {
     List<Source> sources = new ArrayList<>();
     try (var in = new DataInputStream(new ByteArrayInputStream(value.toArray()))) {
       while (in.available() > 0) {
-        var version = new VersionId(id(in));
+        var version = new VersionId(Id128.readFrom(in));
         var content = new ContentTag(in.readLong(), in.readUTF());
         long takenBytes = in.readLong();
         // `fields % HAS_CHUNK` is 0 for no producer, 1 for a producer, and 2 if a mark follows it.
@@ -257,7 +257,9 @@ public final class SourceRecords {
                 version,
                 content,
                 takenBytes,
-                fields % HAS_CHUNK > 0 ? Optional.of(new JobId(id(in))) : Optional.empty(),
+                fields % HAS_CHUNK > 0
+                    ? Optional.of(new JobId(Id128.readFrom(in)))
+                    : Optional.empty(),
                 fields % HAS_CHUNK > 1 ? Optional.of(in.readInt()) : Optional.empty(),
                 fields >= HAS_CHUNK
                     ? Optional.of(new ChunkId(in.readLong(), in.readLong()))
@@ -270,14 +272,5 @@ public final class SourceRecords {
           e);
     }
     return sources;
-  }
-
-  private static void write(Id128 id, DataOutputStream out) throws IOException {
-    out.writeLong(id.high());
-    out.writeLong(id.low());
-  }
-
-  private static Id128 id(DataInputStream in) throws IOException {
-    return new Id128(in.readLong(), in.readLong());
   }
 }

@@ -64,11 +64,6 @@ public record Equipment(
         .findFirst();
   }
 
-  /// Whether the sandbox has passed its self-test at the full level.
-  public boolean sandboxComplete() {
-    return sandbox.getOrDefault(COMPLETE, false);
-  }
-
   /// The resources that the sandbox is known not to limit, one word each.
   public List<String> notLimited() {
     return sandbox.getOrDefault(PROCESSOR_LIMIT, true) ? List.of() : List.of("processors");

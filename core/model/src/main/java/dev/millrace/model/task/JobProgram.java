@@ -25,18 +25,4 @@ public record JobProgram(
     Optional<String> account) {
   /// The `account` of a step that was submitted with the node's administrator token.
   public static final String NO_OWNER = "-";
-
-  public JobProgram(
-      JobId job,
-      Program program,
-      Sha256 digest,
-      JobOptions options,
-      int inputs,
-      Optional<String> imageArchitecture) {
-    this(job, program, digest, options, inputs, imageArchitecture, Optional.empty());
-  }
-
-  public JobProgram(JobId job, Program program, Sha256 digest, JobOptions options, int inputs) {
-    this(job, program, digest, options, inputs, Optional.empty());
-  }
 }

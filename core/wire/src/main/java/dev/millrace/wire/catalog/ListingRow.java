@@ -96,6 +96,16 @@ public record ListingRow(
 
   public Listed listed(ObjectKey key, boolean current) {
     return new Listed(
-        key, id, current, deleteMarker, sizeBytes, etag, createdMillis, file, nullVersion, origin);
+        key,
+        id,
+        current,
+        deleteMarker,
+        sizeBytes,
+        etag,
+        createdMillis,
+        file,
+        nullVersion,
+        origin,
+        /* shared= */ Optional.empty());
   }
 }

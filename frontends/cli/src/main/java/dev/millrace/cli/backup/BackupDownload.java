@@ -199,7 +199,8 @@ final class BackupDownload {
             saved.createdMillis(),
             saved.file(),
             saved.nullVersion(),
-            saved.origin());
+            saved.origin(),
+            /* shared= */ Optional.empty());
     var comparator =
         new FileComparator(
             (_, sink) -> file.content().accept(sink),

@@ -1,5 +1,6 @@
 package dev.millrace.cli.cluster;
 
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.backup.BackupText;
 import dev.millrace.cli.buckets.PolicyArguments;
@@ -101,11 +102,7 @@ public final class HealthCommand implements Command {
   /// Returns the backup status, or empty if the call fails, for example because the node's release
   /// has no backups.
   private static Optional<BackupStatus> backup(Session session) {
-    try {
-      return Optional.of(session.call(BackupOperations.STATUS));
-    } catch (MillraceException _) {
-      return Optional.empty();
-    }
+    return Failures.emptyOnFailure(() -> session.call(BackupOperations.STATUS));
   }
 
   static void print(List<Problem> problems, MachineNames names, StandardOutput out) {

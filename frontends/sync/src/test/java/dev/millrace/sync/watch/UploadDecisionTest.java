@@ -99,7 +99,8 @@ final class UploadDecisionTest {
                     millis,
                     FileAttributes.NONE,
                     facts.contains("unversioned"),
-                    Optional.empty()));
+                    Optional.empty(),
+                    /* shared= */ Optional.empty()));
     var evidence =
         new Evidence(
             facts.contains("erased"),

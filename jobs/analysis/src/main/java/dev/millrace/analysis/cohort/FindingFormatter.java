@@ -53,7 +53,7 @@ public final class FindingFormatter {
     return CsvWriter.plain(Math.rint(value * 10) / 10);
   }
 
-  static String percent(double share) {
+  public static String percent(double share) {
     return Math.round(100 * share) + " %";
   }
 

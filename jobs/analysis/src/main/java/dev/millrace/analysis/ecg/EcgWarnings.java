@@ -1,5 +1,6 @@
 package dev.millrace.analysis.ecg;
 
+import dev.millrace.analysis.cohort.FindingFormatter;
 import dev.millrace.analysis.qrs.QrsFinder;
 import dev.millrace.analysis.report.EcgSummary;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ public final class EcgWarnings {
     if (quality.usableShare() < MIN_USABLE_SHARE) {
       warnings.add(
           "only %s of the ECG is usable: the rest is noisy or has no signal, so beats may be missing or false"
-              .formatted(percent(quality.usableShare())));
+              .formatted(FindingFormatter.percent(quality.usableShare())));
     }
     String effect =
         mostlyRegular
@@ -53,12 +54,12 @@ public final class EcgWarnings {
     if (quality.irregularShare() >= NOTABLE_SHARE) {
       warnings.add(
           "the rhythm is too irregular for early beats and variability in %s of the beats: %s"
-              .formatted(percent(quality.irregularShare()), effect));
+              .formatted(FindingFormatter.percent(quality.irregularShare()), effect));
     }
     if (quality.pacedShare() >= NOTABLE_SHARE) {
       warnings.add(
           "the rhythm seems to be paced in %s of the beats: early beats and variability do not describe the heart there; %s"
-              .formatted(percent(quality.pacedShare()), effect));
+              .formatted(FindingFormatter.percent(quality.pacedShare()), effect));
     }
     if (quality.fastRuns() > 0) {
       warnings.add(
@@ -68,7 +69,7 @@ public final class EcgWarnings {
     if (quality.leftOutShare() > MAX_EXCLUDED_SHARE) {
       warnings.add(
           "%s of the intervals are left out of the variability: it rests on few beats, and other waves may have been counted as beats; look at the chart"
-              .formatted(percent(quality.leftOutShare())));
+              .formatted(FindingFormatter.percent(quality.leftOutShare())));
     }
     ecg.meanRate()
         .filter(rate -> rate < LOWEST_RATE || rate > HIGHEST_RATE)
@@ -89,9 +90,5 @@ public final class EcgWarnings {
     return Optional.of(
         "a tall, narrow wave after %s beats was taken for a T wave, but may be an early beat: look at the chart"
             .formatted(waves));
-  }
-
-  private static String percent(double share) {
-    return Math.round(100 * share) + " %";
   }
 }

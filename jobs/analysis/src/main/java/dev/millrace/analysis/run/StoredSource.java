@@ -6,7 +6,6 @@ import dev.millrace.client.Files;
 import dev.millrace.client.operation.AnalysisOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
-import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
@@ -40,24 +39,15 @@ public record StoredSource(Files files, ObjectRef ref, long sizeBytes) implement
   static List<StoredSource> listWithPrefix(
       Files files, BucketName bucket, String prefix, Consumer<ObjectKey> links) {
     List<StoredSource> found = new ArrayList<>();
-    ListRequest first = ListRequest.all(bucket, prefix);
-    for (Optional<ListRequest> request = Optional.of(first); request.isPresent(); ) {
-      ListPage page = files.list(request.get());
-      for (Listed entry : page.entries()) {
-        if (entry.folderMarker()) {
-          continue;
-        }
-        if (entry.file().link()) {
-          links.accept(entry.key());
-          continue;
-        }
-        found.add(
-            new StoredSource(
-                files,
-                new ObjectRef(bucket, entry.key(), Optional.of(entry.version())),
-                entry.sizeBytes()));
+    for (Listed entry : ListRequest.all(bucket, prefix).entries(files::list).toList()) {
+      if (entry.folderMarker()) {
+        continue;
       }
-      request = page.next().map(first::from);
+      if (entry.file().link()) {
+        links.accept(entry.key());
+      } else {
+        found.add(new StoredSource(files, entry.in(bucket), entry.sizeBytes()));
+      }
     }
     return found;
   }

@@ -1,12 +1,7 @@
 package dev.millrace.analysis.template;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import dev.millrace.base.JavaFiles;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -141,10 +136,6 @@ public final class BuiltIn {
   }
 
   static String resource(String name) {
-    try (InputStream in = BuiltIn.class.getResourceAsStream(name)) {
-      return new String(Objects.requireNonNull(in).readAllBytes(), UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JavaFiles.resourceText(BuiltIn.class, name);
   }
 }

@@ -1,7 +1,7 @@
 package dev.millrace.balancer.schedule;
 
 import dev.millrace.base.Clock;
-import dev.millrace.base.MillraceException;
+import dev.millrace.base.Failures;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobOwner;
 import dev.millrace.net.Catalog;
@@ -45,10 +45,6 @@ final class SlotQuotaCache {
   }
 
   private Optional<Integer> read(String account, Optional<Integer> fallback) {
-    try {
-      return records.slots(account);
-    } catch (MillraceException _) {
-      return fallback;
-    }
+    return Failures.emptyOnFailure(() -> records.slots(account)).orElse(fallback);
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.worker.executable;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Failures;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ObjectRef;
@@ -355,11 +356,7 @@ public final class Environments {
   }
 
   private static boolean isConfirmed(Copy copy, Predicate<ObjectRef> versionExists) {
-    try {
-      return versionExists.test(copy.archive);
-    } catch (MillraceException _) {
-      return false;
-    }
+    return Failures.emptyOnFailure(() -> versionExists.test(copy.archive)).orElse(false);
   }
 
   /// Counts another idle period for a copy that nobody holds. Returns whether the copy is in use or

@@ -211,7 +211,14 @@ final class KeylessCluster implements AutoCloseable {
     Program program = job.spec().program();
     return new TaskOrder(
         new AttemptId(EPOCH, ++attempts),
-        new JobProgram(job.id(), program, ResultKey.program(program, _ -> 1), JobOptions.USUAL, 1),
+        new JobProgram(
+            job.id(),
+            program,
+            ResultKey.program(program, _ -> 1),
+            JobOptions.USUAL,
+            1,
+            Optional.empty(),
+            Optional.empty()),
         task,
         TaskOrder.Try.FIRST,
         0,

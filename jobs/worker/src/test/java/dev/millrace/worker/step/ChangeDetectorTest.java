@@ -49,7 +49,8 @@ final class ChangeDetectorTest {
                     /* createdMillis= */ 0,
                     FileAttributes.NONE,
                     /* nullVersion= */ false,
-                    Optional.empty()))
+                    Optional.empty(),
+                    /* shared= */ Optional.empty()))
             .toList();
     return new Snapshot(
             _ -> new ListPage(entries, List.of(), Optional.empty()),

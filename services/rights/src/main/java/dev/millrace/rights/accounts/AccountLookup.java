@@ -54,11 +54,7 @@ final class AccountLookup {
   }
 
   static boolean isName(String name) {
-    try {
-      return !new BucketName(name).system();
-    } catch (MillraceException _) {
-      return false;
-    }
+    return Failures.emptyOnFailure(() -> !new BucketName(name).system()).orElse(false);
   }
 
   Optional<Row<Account>> find(String name) {

@@ -12,7 +12,6 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.DeltaNames;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.KeySelection;
-import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.records.DeltaLogReader;
 import dev.millrace.records.DeltaTables;
@@ -173,13 +172,7 @@ record DeltaInputs(
 
   /// Lists all keys with a prefix, fetching one page at a time.
   private Stream<String> keys(BucketName bucket, String prefix) {
-    ListRequest first = ListRequest.all(bucket, prefix);
-    return Stream.iterate(
-            Optional.of(files.list(first)),
-            Optional::isPresent,
-            page -> page.flatMap(ListPage::next).map(first::from).map(files::list))
-        .flatMap(page -> page.orElseThrow().entries().stream())
-        .map(listed -> listed.key().value());
+    return ListRequest.all(bucket, prefix).entries(files::list).map(listed -> listed.key().value());
   }
 
   /// Returns an input that selects the commits and checkpoints in a log folder. Fails with

@@ -1,6 +1,6 @@
 package dev.millrace.rights.s3;
 
-import dev.millrace.base.MillraceException;
+import dev.millrace.base.Failures;
 import dev.millrace.base.Text;
 import dev.millrace.client.s3.Wildcards;
 import dev.millrace.http.Hosts;
@@ -174,10 +174,6 @@ record Condition(
   /// Parses a network such as `10.0.0.0/8`. No proxies are involved: `TrustedProxies` is only
   /// reused as a list of networks, here with one entry.
   private static Optional<TrustedProxies> network(String text) {
-    try {
-      return Optional.of(TrustedProxies.parse(List.of(text)));
-    } catch (MillraceException _) {
-      return Optional.empty();
-    }
+    return Failures.emptyOnFailure(() -> TrustedProxies.parse(List.of(text)));
   }
 }

@@ -43,7 +43,13 @@ final class HistoryRowsTest extends AbstractResultsTest {
     JobId id = accept(Optional.empty());
     run(
         new CatalogCommand.EndJob(
-            id, JobState.CANCELLED, "it: was: so", List.of(), false, history));
+            id,
+            JobState.CANCELLED,
+            "it: was: so",
+            List.of(),
+            false,
+            history,
+            /* errorInfo= */ Optional.empty()));
     assertThat(ask(new CatalogQuery.GetHistory(id, 0))).isEqualTo(history);
 
     run(new CatalogCommand.ForgetJob(id));

@@ -154,7 +154,8 @@ public final class RandomHistory {
               "it: broke: go",
               List.of(failure()),
               random.nextBoolean(),
-              JobHistory.NONE);
+              JobHistory.NONE,
+              /* errorInfo= */ Optional.empty());
       case 27 -> new CatalogCommand.RetryJob(job());
       case 28, 29, 30 ->
           TestCommands.reuseResult(result(), newJob(), newVersion(), bucket(), key());

@@ -1,18 +1,16 @@
 package dev.millrace.catalog.raft;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.SystemError;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -67,32 +65,6 @@ final class CatalogFiles {
     }
   }
 
-  static void deleteTree(Path folder) throws IOException {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    Files.walkFileTree(
-        folder,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            Files.delete(file);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException failure)
-              throws IOException {
-            if (failure != null) {
-              throw failure;
-            }
-            Files.delete(visited);
-            return FileVisitResult.CONTINUE;
-          }
-        });
-  }
-
   /// Copies a folder's files into a new folder. Immutable files (RocksDB's tables and blobs) are
   /// hard-linked if the file system allows it.
   static void copyFolder(Path from, Path to) throws IOException {
@@ -140,11 +112,11 @@ final class CatalogFiles {
   /// to `discarded`, and anything that a crash leaves under that name is deleted by the next call.
   static void deleteAtomically(Path folder) throws IOException {
     Path discarded = folder.resolveSibling("discarded");
-    deleteTree(discarded);
+    FolderTree.delete(discarded);
     if (Files.exists(folder)) {
       Files.move(folder, discarded, StandardCopyOption.ATOMIC_MOVE);
       syncFolder(Objects.requireNonNull(folder.toAbsolutePath().getParent()));
-      deleteTree(discarded);
+      FolderTree.delete(discarded);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.catalog.raft;
 
+import dev.millrace.base.FolderTree;
 import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.catalog.state.CatalogTables.Applied;
 import java.io.File;
@@ -96,12 +97,12 @@ final class CheckpointFolder implements StateMachineStorage {
     }
     Files.createDirectories(folder);
     Path unfinished = folder.resolve(UNFINISHED);
-    CatalogFiles.deleteTree(unfinished);
+    FolderTree.delete(unfinished);
     try {
       tables.checkpoint(unfinished);
       Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
     } finally {
-      CatalogFiles.deleteTree(unfinished);
+      FolderTree.delete(unfinished);
     }
     CatalogFiles.syncFolder(folder);
     cachedSnapshotInfo = null;
@@ -116,7 +117,7 @@ final class CheckpointFolder implements StateMachineStorage {
   Optional<Found> export(Path target) throws IOException {
     Path linked = folder.resolveSibling("exporting");
     synchronized (exportLock) {
-      CatalogFiles.deleteTree(linked);
+      FolderTree.delete(linked);
       try {
         Optional<Found> latest = linkLatest(linked);
         if (latest.isPresent()) {
@@ -124,7 +125,7 @@ final class CheckpointFolder implements StateMachineStorage {
         }
         return latest;
       } finally {
-        CatalogFiles.deleteTree(linked);
+        FolderTree.delete(linked);
       }
     }
   }
@@ -157,7 +158,7 @@ final class CheckpointFolder implements StateMachineStorage {
     CatalogFiles.syncFolder(received);
     CatalogFiles.syncFolder(folder);
     Path fresh = database.resolveSibling("db.new");
-    CatalogFiles.deleteTree(fresh);
+    FolderTree.delete(fresh);
     CatalogFiles.copyFolder(received, fresh);
     try (RocksTables trial = new RocksTables(fresh)) {
       trial.verify();
@@ -169,7 +170,7 @@ final class CheckpointFolder implements StateMachineStorage {
       // Delete the leftovers of attempts that are older than the received checkpoint. A newer
       // attempt belongs to the next transfer, which has already begun.
       if (attempt.toFile().lastModified() < folder.toFile().lastModified()) {
-        CatalogFiles.deleteTree(attempt);
+        FolderTree.delete(attempt);
       }
     }
     return new RocksTables(database);
@@ -193,7 +194,7 @@ final class CheckpointFolder implements StateMachineStorage {
     List<Path> attempts = new ArrayList<>(CatalogFiles.list(incoming));
     attempts.sort(Comparator.comparingLong(path -> path.toFile().lastModified()));
     for (Path failed : attempts.subList(0, Math.max(0, attempts.size() - kept))) {
-      CatalogFiles.deleteTree(failed);
+      FolderTree.delete(failed);
     }
   }
 
@@ -212,7 +213,7 @@ final class CheckpointFolder implements StateMachineStorage {
 
   @Override
   public void format() throws IOException {
-    CatalogFiles.deleteTree(folder);
+    FolderTree.delete(folder);
   }
 
   @Override
@@ -262,7 +263,7 @@ final class CheckpointFolder implements StateMachineStorage {
       if (old.at().index() > pinnedIndex && pinned < MAX_PINNED) {
         pinned++;
       } else {
-        CatalogFiles.deleteTree(old.path());
+        FolderTree.delete(old.path());
       }
     }
   }

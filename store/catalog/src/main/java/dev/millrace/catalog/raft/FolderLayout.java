@@ -1,6 +1,7 @@
 package dev.millrace.catalog.raft;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.Lineage;
@@ -66,9 +67,9 @@ final class FolderLayout {
       return switch (hasVoted(identity) ? FolderIdentity.State.READY : identity.state()) {
         case MAKING -> {
           // Nothing has been acknowledged yet, so create everything afresh.
-          CatalogFiles.deleteTree(raft());
-          CatalogFiles.deleteTree(database());
-          CatalogFiles.deleteTree(config.folder().resolve("checkpoints"));
+          FolderTree.delete(raft());
+          FolderTree.delete(database());
+          FolderTree.delete(config.folder().resolve("checkpoints"));
           Files.createDirectories(raft());
           yield new Prepared(identity, /* logExists= */ false, new RocksTables(database()));
         }
@@ -76,7 +77,7 @@ final class FolderLayout {
         case FOUNDING -> throw new IllegalStateException("bug: the founding was not finished");
         case RESTORED -> {
           // The tables come from another catalog, so only the log is created.
-          CatalogFiles.deleteTree(raft());
+          FolderTree.delete(raft());
           Files.createDirectories(raft());
           yield new Prepared(identity, /* logExists= */ false, tables(Optional.empty()));
         }

@@ -1,6 +1,7 @@
 package dev.millrace.catalog.raft;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.Lineage;
@@ -189,7 +190,7 @@ final class MasterFolder {
     Path aside = keepAsDiverged ? unfinished : folder.resolve("set-aside");
     try (FolderLock _ = FolderLock.take(folder)) {
       if (!keepAsDiverged) {
-        CatalogFiles.deleteTree(aside);
+        FolderTree.delete(aside);
       }
       // Move the identity file first: without it, the remaining files can never be used to vote.
       for (Path part :

@@ -1,6 +1,7 @@
 package dev.millrace.catalog.raft;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.model.NodeId;
@@ -77,11 +78,7 @@ final class MasterPeers {
   }
 
   private Optional<State> askState(NodeId node) {
-    try {
-      return Optional.of(ask(node, MasterCalls.STATE, Done.DONE));
-    } catch (MillraceException e) {
-      return Optional.empty();
-    }
+    return Failures.emptyOnFailure(() -> ask(node, MasterCalls.STATE, Done.DONE));
   }
 
   /// Returns the state of each of these masters that responds.

@@ -1,5 +1,6 @@
 package dev.millrace.catalog.raft;
 
+import dev.millrace.base.FolderTree;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.rocks.RocksTables;
@@ -39,8 +40,8 @@ final class OfflineCatalog implements AutoCloseable {
     try {
       Files.createDirectories(folder);
       // Delete any files left by a restore that did not finish.
-      CatalogFiles.deleteTree(layout.database());
-      CatalogFiles.deleteTree(folder.resolve("checkpoints"));
+      FolderTree.delete(layout.database());
+      FolderTree.delete(folder.resolve("checkpoints"));
       if (checkpoint.isPresent()) {
         if (!Files.exists(checkpoint.get().resolve("CURRENT"))) {
           throw MillraceException.invalid(

@@ -1,6 +1,7 @@
 package dev.millrace.catalog.raft;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.ReadBarrier;
@@ -355,11 +356,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   /// Returns the storage format version of this master's replica, or 0 while the replica is empty
   /// or closed.
   public int storedFormat() {
-    try {
-      return replica().catalog().read(StoredFormat::of);
-    } catch (MillraceException e) {
-      return 0;
-    }
+    return Failures.emptyOnFailure(() -> replica().catalog().read(StoredFormat::of)).orElse(0);
   }
 
   /// Returns the highest id in use in this master's replica.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.catalog.state.RandomHistory;
@@ -66,7 +67,7 @@ final class CatalogDamageTest {
             .isIn(ErrorCode.Kind.CORRUPT, ErrorCode.Kind.USER);
         assertThat(e).hasMessageContaining(copy.toString());
       }
-      CatalogFiles.deleteTree(copy);
+      FolderTree.delete(copy);
     }
   }
 
@@ -90,7 +91,7 @@ final class CatalogDamageTest {
 
   @Test
   void aLogThatWentMissingIsFound() throws IOException {
-    CatalogFiles.deleteTree(intact.resolve("raft"));
+    FolderTree.delete(intact.resolve("raft"));
     assertRefused(ErrorCode.CORRUPT_CATALOG);
   }
 
@@ -118,7 +119,7 @@ final class CatalogDamageTest {
 
   @Test
   void tablesThatAreOlderThanTheCheckpointAreMadeAgain() throws IOException {
-    CatalogFiles.deleteTree(intact.resolve("db"));
+    FolderTree.delete(intact.resolve("db"));
     new RocksTables(intact.resolve("db")).close();
     try (RaftCatalog catalog = CatalogFolders.open(intact)) {
       assertThat(CatalogFolders.dump(catalog)).isEqualTo(rows);

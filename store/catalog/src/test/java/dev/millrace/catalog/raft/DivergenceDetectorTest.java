@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.raft.TestMasters.Node;
@@ -48,7 +49,7 @@ final class DivergenceDetectorTest {
     loseAFile(a, b, c);
     a.stop();
     a.heal();
-    CatalogFiles.deleteTree(a.path("db")); // After kill -9 only the log has the last entries.
+    FolderTree.delete(a.path("db")); // After kill -9 only the log has the last entries.
     masters.client.execute(
         new CatalogCommand.DestroyVersion(
             TestMasters.BUCKET, removedLater.key(), removedLater.id()));
@@ -64,7 +65,7 @@ final class DivergenceDetectorTest {
           });
       assertThat(problems()).contains("1 of 1 lost files");
     });
-    CatalogFiles.deleteTree(DivergedCopy.listFolders(a.config.folder()).getFirst());
+    FolderTree.delete(DivergedCopy.listFolders(a.config.folder()).getFirst());
     TestMasters.await(() -> assertThat(problems()).isEmpty());
   }
 
@@ -110,8 +111,8 @@ final class DivergenceDetectorTest {
     masters.awaitAgreement();
     a.cut();
     c.kill();
-    CatalogFiles.deleteTree(c.path("db")); // It is made again from the checkpoint and the log.
-    CatalogFiles.deleteTree(c.path("raft"));
+    FolderTree.delete(c.path("db")); // It is made again from the checkpoint and the log.
+    FolderTree.delete(c.path("raft"));
     CatalogFolders.copy(backup, c.path("raft"));
     // Files that are overwritten in place keep their inodes.
     new VoteFiles(c.path("raft"), c.current()).markAsOriginal();

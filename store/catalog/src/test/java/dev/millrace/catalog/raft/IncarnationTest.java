@@ -6,6 +6,7 @@ import static dev.millrace.catalog.raft.TestMasters.bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
 import dev.millrace.catalog.raft.TestMasters.Node;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.cluster.Addresses;
@@ -46,7 +47,7 @@ final class IncarnationTest {
     assertRenewedAfter("moved", node -> node.addresses = TestMasters.freeAddresses());
     assertRenewedAfter("term", node -> setVote(node, "term=900\nvotedFor=\n"));
     assertThat(masters.leader().replica().term()).isLessThan(900);
-    assertRenewedAfter("emptied", node -> CatalogFiles.deleteTree(node.config.folder()));
+    assertRenewedAfter("emptied", node -> FolderTree.delete(node.config.folder()));
 
     masters.leader().kill();
     masters.assertWorking("after");
@@ -115,7 +116,7 @@ final class IncarnationTest {
     masters.client.execute(bucket("logged"));
     former.kill();
     survivor.kill();
-    CatalogFiles.deleteTree(survivor.path("db")); // what the tables had in memory only
+    FolderTree.delete(survivor.path("db")); // what the tables had in memory only
 
     assertThat(CatalogFolder.recoverAsOnlyVoter(survivor.config)).isEqualTo(2);
     survivor.start();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
 import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.catalog.state.CatalogCore;
 import dev.millrace.catalog.state.CatalogTables.Applied;
@@ -108,7 +109,7 @@ final class NewerCatalogTest {
       catalog.setWriteFormat(EntryCodec.FORMAT + 1);
       catalog.execute(TestMasters.bucket("first"));
     }
-    CatalogFiles.deleteTree(folder.resolve("db"));
+    FolderTree.delete(folder.resolve("db"));
     Path segment = CatalogFolders.openSegment(folder);
     byte[] before = Files.readAllBytes(segment);
     assertFails(ErrorCode.HOME_VERSION, NEWER, () -> CatalogFolders.open(folder));

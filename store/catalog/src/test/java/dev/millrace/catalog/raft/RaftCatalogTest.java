@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogBackup;
@@ -322,7 +323,7 @@ final class RaftCatalogTest {
       assertThat(catalog.entriesSince(-1, 1)).isInstanceOf(CatalogBackup.Since.Gone.class);
       rows = CatalogFolders.dump(catalog);
     }
-    dev.millrace.catalog.raft.CatalogFiles.deleteTree(folder.resolve("db"));
+    FolderTree.delete(folder.resolve("db"));
     try (RaftCatalog catalog = RaftCatalog.open(config)) {
       assertThat(CatalogFolders.dump(catalog)).isEqualTo(rows);
       catalog.verify();

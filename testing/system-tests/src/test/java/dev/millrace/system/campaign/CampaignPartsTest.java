@@ -145,7 +145,8 @@ final class CampaignPartsTest {
         0,
         FileAttributes.NONE,
         false,
-        Optional.empty());
+        Optional.empty(),
+        /* shared= */ Optional.empty());
   }
 
   @Test

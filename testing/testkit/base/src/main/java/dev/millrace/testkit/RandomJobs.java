@@ -137,7 +137,8 @@ public final class RandomJobs {
         values.maybe(values::text),
         values.some(3, this::failure),
         values.maybe(this::provenance),
-        values.maybe(() -> new JobFiles(values.smallNatural(), values.natural())));
+        values.maybe(() -> new JobFiles(values.smallNatural(), values.natural())),
+        /* errorInfo= */ Optional.empty());
   }
 
   public RecordedResult result() {

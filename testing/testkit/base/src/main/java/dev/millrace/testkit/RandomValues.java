@@ -255,7 +255,8 @@ public final class RandomValues {
         natural(),
         file(),
         false,
-        Optional.empty());
+        Optional.empty(),
+        /* shared= */ Optional.empty());
   }
 
   public TaskResult taskResult() {

@@ -41,7 +41,8 @@ public final class TestCommands {
   }
 
   public static CatalogCommand.EndJob endJob(JobId id, JobState state, String failure) {
-    return new CatalogCommand.EndJob(id, state, failure, List.of(), false, JobHistory.NONE);
+    return new CatalogCommand.EndJob(
+        id, state, failure, List.of(), false, JobHistory.NONE, /* errorInfo= */ Optional.empty());
   }
 
   public static CatalogCommand.PublishFiles publishFiles(
