@@ -1,4 +1,5 @@
 <%-- The card with the use and the limits of an account. With an action, it can change the limits. --%>
+@import dev.millrace.base.ByteUnits
 @import dev.millrace.console.admin.QuotaForms
 @param dev.millrace.console.frame.ConsoleRequest request
 @param String name
@@ -18,7 +19,7 @@
     @if(action != null)
       <form class="stack" method="post" action="${action}">
         <div class="columns">
-          @template.frame.field(label = "Quota", name = "size", value = usage.limitBytes().map(QuotaForms::exact).orElse(""), required = false, hint = "For example, 500 GiB. Leave empty for no limit.")
+          @template.frame.field(label = "Quota", name = "size", value = usage.limitBytes().map(ByteUnits::formatExactly).orElse(""), required = false, hint = "For example, 500 GiB. Leave empty for no limit.")
           @template.frame.field(label = "Task slots", name = "slots", value = usage.slots().map(Object::toString).orElse(""), required = false, hint = "The maximum number of tasks that this account can run at once.")
         </div>
         <div class="row"><button class="button" type="submit">Save limits</button></div>

@@ -1,4 +1,4 @@
-@import dev.millrace.console.admin.QuotaForms
+@import dev.millrace.base.ByteUnits
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.client.operation.QuotaOperations.BucketUsage view
 !{var formats = request.formats();}
@@ -12,6 +12,6 @@
   @if(view.keptBytes().orElse(0L) > 0)
     <p>Failed jobs keep another ${formats.size(view.keptBytes().get())} of output for this bucket, until they are retried or their output is discarded.</p>
   @endif
-  @template.frame.field(label = "Size limit", name = "size", value = view.limitBytes().map(QuotaForms::exact).orElse(""), required = false, hint = "For example, 500 GiB. Leave empty for no limit.")
+  @template.frame.field(label = "Size limit", name = "size", value = view.limitBytes().map(ByteUnits::formatExactly).orElse(""), required = false, hint = "For example, 500 GiB. Leave empty for no limit.")
   @template.frame.field(label = "File limit", name = "files", value = view.limitFiles().map(Object::toString).orElse(""), required = false)
 `)

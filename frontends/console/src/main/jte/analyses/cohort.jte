@@ -36,7 +36,7 @@
             @if(!line.personName().isEmpty())<a class="cohort__person" href="${line.url()}">${formats.name(line.personName())}</a>@endif
             @if(!parent.equals(view.folder()))
               !{var place = formats.name(view.folder().relative(parent.prefix()));}
-              <span class="cohort__place"><a class="cohort__folder" href="${line.url()}">${place}</a><a class="screen-only" href="${ListPages.url(parent, "")}" aria-label="Show only ${place}" title="Show only this folder">@template.frame.icon("folder")</a></span>
+              <span class="cohort__place"><a class="cohort__folder" href="${line.url()}">${place}</a><a class="screen-only" href="${parent.analysesUrl("")}" aria-label="Show only ${place}" title="Show only this folder">@template.frame.icon("folder")</a></span>
             @endif
             <a class="file" id="open-${line.elementId()}" href="${line.url()}">${name}</a>
             <small>@if(line.start().isPresent())<span>${line.shownStart()}</span>@endif <span>${line.seconds().map(FindingFormatter::duration).orElse("")}</span></small>

@@ -1,4 +1,3 @@
-@import dev.millrace.console.analyses.ListPages
 @import dev.millrace.console.frame.Breadcrumb
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.analyses.StartPages.View view
@@ -10,7 +9,7 @@
 !{var failures = plan.failures();}
 !{var previews = plan.previews();}
 @template.frame.layout(request = request, title = "New analysis", above = java.util.List.of(new Breadcrumb("Analyses", "/analyses")), content = @`
-<form class="page__body" method="post" action="${ListPages.url(folder, "/start")}">
+<form class="page__body" method="post" action="${folder.analysesUrl("/start")}">
   @template.files.selected(view.selection())
   <div class="status status--${!failures.isEmpty() ? "bad" : open > 0 ? "warn" : "ok"}">
     <span class="status__mark">@template.frame.icon(!failures.isEmpty() ? "warning" : open > 0 ? "question" : "check")</span>
@@ -46,7 +45,7 @@
     <div class="card card--padded stack aside">
       <div class="field">
         <label for="template">Template</label>
-        <select class="input" id="template" name="template" hx-post="${ListPages.url(folder, "/confirm")}" hx-headers='{"HX-Boosted":"true"}' hx-params="template,file,subfolder,zone,save">
+        <select class="input" id="template" name="template" hx-post="${folder.analysesUrl("/confirm")}" hx-headers='{"HX-Boosted":"true"}' hx-params="template,file,subfolder,zone,save">
           @for(var name : view.templates())
             <option value="${name}" selected="${name.equals(view.template())}">${name}</option>
           @endfor
@@ -54,7 +53,7 @@
       </div>
       @template.frame.field(label = "Device time zone", name = "zone", value = request.form().text("zone"), required = false, hint = "For example, Europe/London. Required if the recording spans a daylight saving change.")
       @template.frame.field(label = "Save as a template", name = "save", value = request.form().text("save"), required = false, hint = "Enter a name to reuse these answers for other files.")
-      <button class="button" type="submit" formaction="${ListPages.url(folder, "/confirm")}">Update preview</button>
+      <button class="button" type="submit" formaction="${folder.analysesUrl("/confirm")}">Update preview</button>
       <button class="button button--primary button--large" type="submit">Start analysis</button>
     </div>
   </div>

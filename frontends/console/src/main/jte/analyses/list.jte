@@ -8,7 +8,7 @@
 @template.frame.layout(request = request, title = view.title(formats), printed = "Analyses in " + formats.name(folder.path()), above = view.crumbs(), actions = @`
   <a class="button" href="${folder.url()}">@template.frame.icon("upload")Upload recordings</a>
   @if(!view.page().recordings().isEmpty())
-    <a class="button" href="${ListPages.url(folder, "/cohort")}" hx-boost="false">@template.frame.icon("download")Export as CSV</a>
+    <a class="button" href="${folder.analysesUrl("/cohort")}" hx-boost="false">@template.frame.icon("download")Export as CSV</a>
   @endif
 `, content = @`
 <div class="browser">
@@ -18,13 +18,13 @@
       <nav class="tabs tabs--wrapped" aria-labelledby="buckets">
           <span id="buckets">Bucket:</span>
         @for(var root : view.roots())
-          <a href="${ListPages.url(root, "")}" aria-current="${root.equals(folder) ? "page" : null}">${formats.name(root.name())}</a>
+          <a href="${root.analysesUrl("")}" aria-current="${root.equals(folder) ? "page" : null}">${formats.name(root.name())}</a>
         @endfor
       </nav>
     @endif
     <div id="listing">
       @if(view.page().recordings().isEmpty())
-        <form class="empty" method="post" action="${ListPages.url(folder, "/samples")}">
+        <form class="empty" method="post" action="${folder.analysesUrl("/samples")}">
           <p>Recordings are tables of vital signs (CSV, TSV, xlsx) and signals (WFDB, EDF, BDF). Upload them in Files, with a folder for each patient or device.</p>
           @if(writes)
             <p>The samples are synthetic: Millrace generates them, so they contain no patient data.</p>
@@ -37,10 +37,10 @@
           <div class="selection" role="group" aria-label="Selection actions">
             <p role="status"><b></b> <span></span></p>
             @if(writes)
-              <button class="button" formaction="${ListPages.url(folder, "/confirm")}">@template.frame.icon("signal")Analyse</button>
+              <button class="button" formaction="${folder.analysesUrl("/confirm")}">@template.frame.icon("signal")Analyse</button>
             @endif
             @if(folder.allows(request.caller(), Right.DELETE))
-              <button class="button" formaction="${ListPages.url(folder, "/delete-dialog")}">@template.frame.icon("delete")Delete analyses</button>
+              <button class="button" formaction="${folder.analysesUrl("/delete-dialog")}">@template.frame.icon("delete")Delete analyses</button>
             @endif
             <button class="button button--quiet button--icon" type="button" aria-label="Clear selection" data-select-none>@template.frame.icon("close")</button>
           </div>

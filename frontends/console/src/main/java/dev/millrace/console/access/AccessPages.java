@@ -11,7 +11,7 @@ import dev.millrace.client.operation.AccessOperations.ListAccess;
 import dev.millrace.client.operation.AccessOperations.Withhold;
 import dev.millrace.client.operation.AccountOperations.OfUser;
 import dev.millrace.client.operation.AccountOperations.User;
-import dev.millrace.console.frame.Confirmation;
+import dev.millrace.console.admin.PeoplePages;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
@@ -142,13 +142,12 @@ public final class AccessPages {
   }
 
   private static void askToRevokeAccess(ConsoleRequest request) {
-    new Confirmation(
-            "Revoke this access?",
-            "Anyone who relies on it will lose access to %s. This can’t be undone here."
-                .formatted(request.formats().name(request.query().required("at"))),
-            "/access/end?" + request.exchange().rawQuery(),
-            "Revoke access")
-        .showDialog(request);
+    request.confirm(
+        "Revoke this access?",
+        "Anyone who relies on it will lose access to %s. This can’t be undone here."
+            .formatted(request.formats().name(request.query().required("at"))),
+        "/access/end?" + request.exchange().rawQuery(),
+        "Revoke access");
   }
 
   /// Revokes one entry of the access list. The query gives the entry's `id`, and the place (`at`)
@@ -178,17 +177,13 @@ public final class AccessPages {
   private static void revokeKey(ConsoleRequest request) {
     String name = request.path("name");
     request.call(AccessKeyOperations.REVOKE, new RevokeKey(Optional.of(name), request.path("id")));
-    request.done("Revoked the access key.", personUrl(name));
+    request.done("Revoked the access key.", PeoplePages.url(name));
   }
 
   private static String returnUrl(Form query) {
     return query
         .optional("user")
-        .map(AccessPages::personUrl)
+        .map(PeoplePages::url)
         .orElse(Url.of("/access", "place", query.text("place")));
-  }
-
-  private static String personUrl(String name) {
-    return "/people/users/" + Url.encode(name);
   }
 }

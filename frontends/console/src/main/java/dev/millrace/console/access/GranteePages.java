@@ -5,7 +5,6 @@ import static dev.millrace.base.MillraceException.invalid;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.AccessOperations;
 import dev.millrace.console.files.Folder;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
@@ -148,13 +147,12 @@ public final class GranteePages {
         || !request.files().list(first).entries().isEmpty()) {
       return false;
     }
-    new Confirmation(
-            "Grant access to a folder that doesn’t exist?",
-            "There is no folder %s. Check its spelling and letter case. If you continue, the permissions will apply to anything that is stored there later."
-                .formatted(request.formats().name(folder.path())),
-            Url.of(url, "confirmed", "on"),
-            "Grant anyway")
-        .showDialog(request);
+    request.confirm(
+        "Grant access to a folder that doesn’t exist?",
+        "There is no folder %s. Check its spelling and letter case. If you continue, the permissions will apply to anything that is stored there later."
+            .formatted(request.formats().name(folder.path())),
+        Url.of(url, "confirmed", "on"),
+        "Grant anyway");
     return true;
   }
 
@@ -189,13 +187,12 @@ public final class GranteePages {
   }
 
   private static void askToRemove(ConsoleRequest request) {
-    new Confirmation(
-            "Remove " + Grantee.find(request, request.query().text("who")).label() + "?",
-            "This revokes the permissions that were granted on %s. Permissions on other folders, including its subfolders, are kept."
-                .formatted(request.formats().name(request.query().required("place"))),
-            "/access/remove?" + request.exchange().rawQuery(),
-            "Remove")
-        .showDialog(request);
+    request.confirm(
+        "Remove " + Grantee.find(request, request.query().text("who")).label() + "?",
+        "This revokes the permissions that were granted on %s. Permissions on other folders, including its subfolders, are kept."
+            .formatted(request.formats().name(request.query().required("place"))),
+        "/access/remove?" + request.exchange().rawQuery(),
+        "Remove");
   }
 
   private static void remove(ConsoleRequest request) {

@@ -3,6 +3,7 @@ package dev.millrace.console.account;
 import static dev.millrace.base.MillraceException.invalid;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.SignInOperations;
@@ -136,14 +137,12 @@ public final class SignInPages {
 
   /// Signs the user out. This also succeeds if the session has already ended.
   private static void signOut(ConsoleRequest request) {
-    try {
-      request.authenticate();
-      request.call(AccountOperations.SIGN_OUT);
-    } catch (MillraceException e) {
-      if (e.code() != ErrorCode.UNAUTHENTICATED) {
-        throw e;
-      }
-    }
+    Failures.tolerating(
+        ErrorCode.UNAUTHENTICATED,
+        () -> {
+          request.authenticate();
+          request.call(AccountOperations.SIGN_OUT);
+        });
     request.endSession();
     request.reload("/sign-in");
   }

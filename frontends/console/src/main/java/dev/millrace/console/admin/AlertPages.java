@@ -3,7 +3,6 @@ package dev.millrace.console.admin;
 import dev.millrace.client.operation.AlertOperations;
 import dev.millrace.client.operation.AlertOperations.ChangeAlertSettings;
 import dev.millrace.client.operation.EventOperations;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
@@ -35,12 +34,11 @@ public final class AlertPages {
         request -> request.dialog("admin/alerts-test", request.call(EventOperations.TEST_ALERTS)));
     routes.get(
         PATH + "/reset",
-        new Confirmation(
+        request ->
+            request.confirm(
                 "Use the settings in millrace.toml?",
                 "The destinations that were saved here are deleted. If millrace.toml has none, no alerts will be sent.",
-                PATH + "/reset",
-                "Reset")
-            ::showDialog);
+                "Reset"));
     routes.post(
         PATH + "/reset",
         request -> {

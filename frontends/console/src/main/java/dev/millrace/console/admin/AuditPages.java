@@ -101,19 +101,13 @@ public final class AuditPages {
     Stream<AuditEntry> entries =
         AuditOperations.entries(
             readFilter(request), it -> request.call(AuditOperations.READ_AUDIT, it));
+    Map<String, String> headers = ConsoleRequest.dataHeaders("text/csv; charset=utf-8");
+    headers.put("Content-Disposition", "attachment; filename=\"audit.csv\"");
     request
         .exchange()
         .respond(
             200,
-            Map.of(
-                "Content-Type",
-                "text/csv; charset=utf-8",
-                "Content-Disposition",
-                "attachment; filename=\"audit.csv\"",
-                "X-Content-Type-Options",
-                "nosniff",
-                "Cache-Control",
-                "no-store"),
+            headers,
             OptionalLong.empty(),
             out -> {
               var sink = new BufferedOutputStream(out);

@@ -8,7 +8,6 @@ import dev.millrace.client.operation.AccountOperations.Group;
 import dev.millrace.client.operation.AccountOperations.Membership;
 import dev.millrace.client.operation.AccountOperations.Named;
 import dev.millrace.client.operation.AccountOperations.User;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
@@ -88,12 +87,10 @@ public final class GroupPages {
 
   private static void askToRemove(ConsoleRequest request) {
     String name = request.path("name");
-    new Confirmation(
-            "Remove the group " + name + "?",
-            "Members will lose the group’s permissions. Their accounts and files are kept.",
-            url(name) + "/remove",
-            "Remove group")
-        .showDialog(request);
+    request.confirm(
+        "Remove the group " + name + "?",
+        "Members will lose the group’s permissions. Their accounts and files are kept.",
+        "Remove group");
   }
 
   private static void remove(ConsoleRequest request) {

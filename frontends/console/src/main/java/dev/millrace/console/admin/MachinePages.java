@@ -11,11 +11,9 @@ import dev.millrace.client.operation.RecordJson;
 import dev.millrace.client.operation.ResourceOperations;
 import dev.millrace.client.operation.ResourceOperations.ResourceQuery;
 import dev.millrace.client.operation.VolunteerOperations;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Formats;
 import dev.millrace.console.frame.Routes;
-import dev.millrace.http.Response;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.NodeResources;
@@ -23,7 +21,6 @@ import dev.millrace.model.cluster.Role;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -150,15 +147,7 @@ public final class MachinePages {
   private static void sendHistory(ConsoleRequest request) {
     var query = new ResourceQuery(request.query().number("seconds"));
     byte[] json = RecordJson.bytes(new ResourceOperations.ResourceList(resources(request, query)));
-    var headers =
-        Map.of(
-            "Content-Type",
-            ApiNames.JSON,
-            "X-Content-Type-Options",
-            "nosniff",
-            "Cache-Control",
-            "no-store");
-    request.exchange().respond(new Response(200, headers, json));
+    request.respond(ApiNames.JSON, json);
   }
 
   private static void showHistory(ConsoleRequest request) {
@@ -198,24 +187,21 @@ public final class MachinePages {
 
   private static void askToDrain(ConsoleRequest request) {
     Machine machine = find(request);
-    new Confirmation(
-            "Drain " + machine.name() + "?",
-            "Its files will move to the other machines and stay readable throughout. No new files will be stored on it. Keep it running until it is drained, and then remove it.",
-            machine.url() + "/drain",
-            "Drain machine")
-        .showDialog(request);
+    request.confirm(
+        "Drain " + machine.name() + "?",
+        "Its files will move to the other machines and stay readable throughout. No new files will be stored on it. Keep it running until it is drained, and then remove it.",
+        "Drain machine");
   }
 
   private static void askToRemove(ConsoleRequest request) {
     Machine machine = find(request);
-    new Confirmation(
-            "Remove " + machine.name() + " permanently?",
-            machine.lost()
-                ? "Only remove this machine if it won't come back. Its data will be rebuilt from the other machines. It can't be removed if it holds the last copy of a file."
-                : "The machine will leave the cluster, and can only rejoin with a new Millrace home directory. If it still holds files, drain it first.",
-            machine.url() + (machine.lost() ? "/remove?lost" : "/remove"),
-            "Remove machine")
-        .showDialog(request);
+    request.confirm(
+        "Remove " + machine.name() + " permanently?",
+        machine.lost()
+            ? "Only remove this machine if it won't come back. Its data will be rebuilt from the other machines. It can't be removed if it holds the last copy of a file."
+            : "The machine will leave the cluster, and can only rejoin with a new Millrace home directory. If it still holds files, drain it first.",
+        machine.url() + (machine.lost() ? "/remove?lost" : "/remove"),
+        "Remove machine");
   }
 
   private static Machine find(ConsoleRequest request) {

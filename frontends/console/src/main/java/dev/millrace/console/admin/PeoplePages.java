@@ -19,7 +19,6 @@ import dev.millrace.client.operation.RuleOperations.RuleFilter;
 import dev.millrace.client.operation.RuleOperations.RuleStatus;
 import dev.millrace.console.access.AccessPages;
 import dev.millrace.console.account.SignInPages;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
@@ -194,13 +193,11 @@ public final class PeoplePages {
 
   private static void askToRemove(ConsoleRequest request) {
     String name = request.path("name");
-    new Confirmation(
-            "Remove " + name + "?",
-            "The account’s permissions, tokens and shared links will be permanently revoked. Its files are kept. To block access temporarily, disable the account instead."
-                + stoppedRulesNote(request, name),
-            url(name) + "/remove",
-            "Remove account")
-        .showDialog(request);
+    request.confirm(
+        "Remove " + name + "?",
+        "The account’s permissions, tokens and shared links will be permanently revoked. Its files are kept. To block access temporarily, disable the account instead."
+            + stoppedRulesNote(request, name),
+        "Remove account");
   }
 
   /// Removes an account. The browser then returns to the People page, unless some access outlives

@@ -3,7 +3,6 @@ package dev.millrace.console.admin;
 import dev.millrace.client.operation.AccountOperations.Named;
 import dev.millrace.client.operation.SignInOperations;
 import dev.millrace.client.operation.SignInOperations.SetProfile;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
@@ -59,11 +58,9 @@ public final class PersonForms {
 
   private static void askToReset(ConsoleRequest request) {
     String name = request.path("name");
-    new Confirmation(
-            "Turn off two-factor authentication for " + name + "?",
-            "Do this only if the person has lost both their phone and their recovery codes, and you have confirmed their identity. They will be signed out everywhere.",
-            PeoplePages.url(name) + "/second-factor",
-            "Turn off")
-        .showDialog(request);
+    request.confirm(
+        "Turn off two-factor authentication for " + name + "?",
+        "Do this only if the person has lost both their phone and their recovery codes, and you have confirmed their identity. They will be signed out everywhere.",
+        "Turn off");
   }
 }

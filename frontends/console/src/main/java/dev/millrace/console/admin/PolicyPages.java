@@ -7,7 +7,6 @@ import dev.millrace.client.operation.PolicyOperations;
 import dev.millrace.client.operation.PolicyOperations.Attach;
 import dev.millrace.client.operation.PolicyOperations.NamedPolicy;
 import dev.millrace.client.operation.PolicyOperations.SetPolicy;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
@@ -43,12 +42,11 @@ public final class PolicyPages {
     routes.get(
         PATH + "/remove",
         request ->
-            new Confirmation(
-                    "Remove the policy " + request.formats().name(policyName(request)) + "?",
-                    "The policy document will be permanently deleted.",
-                    Url.of(PATH + "/remove", "policy", policyName(request)),
-                    "Remove policy")
-                .showDialog(request));
+            request.confirm(
+                "Remove the policy " + request.formats().name(policyName(request)) + "?",
+                "The policy document will be permanently deleted.",
+                Url.of(PATH + "/remove", "policy", policyName(request)),
+                "Remove policy"));
     routes.post(
         PATH + "/remove",
         request -> {

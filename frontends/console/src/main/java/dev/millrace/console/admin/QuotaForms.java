@@ -4,6 +4,7 @@ import static dev.millrace.base.MillraceException.invalid;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.QuotaOperations;
@@ -67,11 +68,8 @@ public final class QuotaForms {
   /// Returns warnings about quotas that are nearly used up, or none if the catalog isn't
   /// responding.
   private static List<String> warnings(ConsoleRequest request) {
-    try {
-      return request.call(QuotaOperations.LIST_USAGE).warnings();
-    } catch (MillraceException _) {
-      return List.of();
-    }
+    return Failures.emptyOnFailure(() -> request.call(QuotaOperations.LIST_USAGE).warnings())
+        .orElse(List.of());
   }
 
   /// Returns an account's usage, or empty if it isn't available yet. After an upgrade from a
@@ -88,15 +86,6 @@ public final class QuotaForms {
       }
       return Optional.empty();
     }
-  }
-
-  /// Formats a size limit for an input field. The value isn't rounded, so that submitting it again
-  /// changes nothing.
-  public static String exact(long bytes) {
-    List<String> units = List.of("B", "KiB", "MiB", "GiB", "TiB");
-    // Use the largest unit that divides the size evenly, such as `1536 MiB` for 1.5 GiB.
-    int power = Math.min(Long.numberOfTrailingZeros(bytes) / 10, units.size() - 1);
-    return (bytes >> (10 * power)) + " " + units.get(power);
   }
 
   private static Optional<Long> size(Form form) {

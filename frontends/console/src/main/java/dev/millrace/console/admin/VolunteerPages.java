@@ -6,10 +6,8 @@ import dev.millrace.client.operation.VolunteerOperations.Connection;
 import dev.millrace.client.operation.VolunteerOperations.Name;
 import dev.millrace.client.operation.VolunteerOperations.Volunteer;
 import dev.millrace.client.operation.VolunteerOperations.Volunteers;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
-import dev.millrace.console.frame.Url;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import java.util.List;
@@ -92,22 +90,18 @@ public final class VolunteerPages {
 
   private static void askToRevoke(ConsoleRequest request) {
     String name = request.path("name");
-    new Confirmation(
-            "Revoke " + name + "?",
-            "The PC is disconnected, and its token stops working. Its unverified tasks in running jobs will run again.",
-            PATH + "/" + Url.encode(name) + "/revoke",
-            "Revoke volunteer")
-        .showDialog(request);
+    request.confirm(
+        "Revoke " + name + "?",
+        "The PC is disconnected, and its token stops working. Its unverified tasks in running jobs will run again.",
+        "Revoke volunteer");
   }
 
   private static void askToAllow(ConsoleRequest request) {
     var bucket = new BucketName(request.path("bucket"));
-    new Confirmation(
-            "Allow volunteers for " + bucket + "?",
-            "Anyone who can read its files can then start a job that sends them to volunteers. The owners of those PCs can read and keep the data that they receive.",
-            PATH + "/buckets/" + bucket + "/allow",
-            "Allow volunteers")
-        .showDialog(request);
+    request.confirm(
+        "Allow volunteers for " + bucket + "?",
+        "Anyone who can read its files can then start a job that sends them to volunteers. The owners of those PCs can read and keep the data that they receive.",
+        "Allow volunteers");
   }
 
   private static void allow(ConsoleRequest request, boolean allowed) {

@@ -8,7 +8,6 @@ import dev.millrace.client.operation.AnalysisOperations.Input;
 import dev.millrace.console.files.FileChanges;
 import dev.millrace.console.files.Folder;
 import dev.millrace.console.files.Selection;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.model.VolunteerUse;
@@ -44,7 +43,7 @@ public final class AnalysisDeletions {
 
   private static void askForOne(ConsoleRequest request) {
     String action = ResultFolder.of(request).url("/delete-one");
-    new Confirmation("Delete this analysis?", EFFECT, action, "Delete").showDialog(request);
+    request.confirm("Delete this analysis?", EFFECT, action, "Delete");
   }
 
   private static void deleteOne(ConsoleRequest request) {
@@ -64,7 +63,7 @@ public final class AnalysisDeletions {
     results.forEach(result -> analyses.delete(result.bucket(), result.path().value()));
     request.done(
         results.size() == 1 ? "Deleted the analysis" : "Deleted " + results.size() + " analyses",
-        ListPages.url(Folder.of(request), ""));
+        Folder.of(request).analysesUrl(""));
   }
 
   /// Returns the newest analysis of each recording that is selected in the list.

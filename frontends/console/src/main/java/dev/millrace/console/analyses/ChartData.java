@@ -9,10 +9,8 @@ import dev.millrace.analysis.ecg.BeatLabel;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
-import dev.millrace.http.Response;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.function.DoublePredicate;
 import java.util.stream.Collectors;
 
@@ -92,12 +90,7 @@ public final class ChartData {
   }
 
   private static void send(ConsoleRequest request, String json) {
-    Map<String, String> headers =
-        Map.of(
-            "Content-Type", "application/json",
-            "X-Content-Type-Options", "nosniff",
-            "Cache-Control", "no-store");
-    request.exchange().respond(new Response(200, headers, json.getBytes(US_ASCII)));
+    request.respond("application/json", json.getBytes(US_ASCII));
   }
 
   private static void table(ConsoleRequest request) {

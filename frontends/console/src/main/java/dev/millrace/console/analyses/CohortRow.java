@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.analysis.cohort.FindingFormatter;
 import dev.millrace.analysis.cohort.ScriptFindings;
 import dev.millrace.analysis.cohort.Summaries;
-import dev.millrace.base.MillraceException;
+import dev.millrace.base.Failures;
 import dev.millrace.client.operation.CohortOperations.Assessment;
 import dev.millrace.client.operation.CohortOperations.Assessment.Outcome;
 import dev.millrace.client.operation.CohortOperations.PersonSummary;
@@ -45,13 +45,11 @@ public record CohortRow(RecordingRow recording, int index, Optional<PersonSummar
   /// several. An unreadable report gives an empty result instead of a failure, so that the file's
   /// panel still opens.
   public static Optional<CohortRow> ofFile(ConsoleRequest request, ObjectRef file) {
-    try {
-      return RecordingList.ofFile(request.millrace(), file).stream()
-          .flatMap(CohortRow::of)
-          .max(Comparator.comparingDouble(CohortRow::priority));
-    } catch (MillraceException _) {
-      return Optional.empty();
-    }
+    return Failures.emptyOnFailure(() -> RecordingList.ofFile(request.millrace(), file))
+        .flatMap(row ->
+            row.stream()
+                .flatMap(CohortRow::of)
+                .max(Comparator.comparingDouble(CohortRow::priority)));
   }
 
   public String key() {

@@ -19,12 +19,7 @@ import java.util.stream.Stream;
 /// @param gain the gain in mm/mV, or empty if the trace is merely scaled to fit, as when the lead's
 ///   unit isn't a voltage
 public record EcgStrip(
-    String title,
-    double seconds,
-    double fromSeconds,
-    String trace,
-    Optional<Double> gain,
-    List<Mark> beats) {
+    String title, double seconds, String trace, Optional<Double> gain, List<Mark> beats) {
   /// The length of a strip. Together with the calibration pulse, it fits between the margins of A4.
   static final int SECONDS = 7;
 
@@ -96,7 +91,6 @@ public record EcgStrip(
     return new EcgStrip(
         title,
         seconds,
-        from,
         trace.isEmpty() ? "M0 0" : trace.toString(),
         gain,
         beats.stream()

@@ -79,7 +79,7 @@ public final class ListPages {
 
     private String url(String position, CohortOrder by) {
       return Url.of(
-          ListPages.url(folder, /* action= */ ""),
+          folder.analysesUrl(""),
           "after",
           position,
           "by",
@@ -188,12 +188,6 @@ public final class ListPages {
     AnalysisDeletions.addTo(routes);
   }
 
-  /// Returns the URL of an action, such as `/confirm`, on a folder's recordings. An empty action
-  /// gives the URL of the list.
-  public static String url(Folder folder, String action) {
-    return folder.analysesUrl(action);
-  }
-
   /// Returns the URL of the user's default list of recordings, preferring the given bucket.
   static String defaultListUrl(BucketName bucket) {
     return Url.of("/analyses", "bucket", bucket);
@@ -222,7 +216,7 @@ public final class ListPages {
             .findFirst()
             .or(() -> roots.stream().filter(root -> hasRecordings(request, root)).findFirst())
             .or(() -> roots.stream().findFirst())
-            .map(root -> url(root, /* action= */ ""))
+            .map(root -> root.analysesUrl(""))
             .orElse("/files"));
   }
 
@@ -275,13 +269,10 @@ public final class ListPages {
       }
       after = page.next();
     }
-    Map<String, String> headers =
-        Map.of(
-            "Content-Type", "text/csv; charset=utf-8",
-            "Content-Disposition",
-                ContentDisposition.attachment(folder.name() + "_" + CohortTable.FILE),
-            "X-Content-Type-Options", "nosniff",
-            "Cache-Control", "no-store");
+    Map<String, String> headers = ConsoleRequest.dataHeaders("text/csv; charset=utf-8");
+    headers.put(
+        "Content-Disposition",
+        ContentDisposition.attachment(folder.name() + "_" + CohortTable.FILE));
     request.exchange().respond(new Response(200, headers, table.toCsv()));
   }
 }

@@ -57,7 +57,7 @@ public final class ResultPages {
     Finding finding = request.call(AttentionOperations.GET_FINDING, job);
     var folder = new ResultFolder(finding.bucket(), finding.path(), finding.ofRecording());
     Folder above = Folder.containing(finding.bucket(), finding.path().value());
-    request.redirect(finding.hasReport() ? folder.url("/result") : ListPages.url(above, ""));
+    request.redirect(finding.hasReport() ? folder.url("/result") : above.analysesUrl(""));
   }
 
   /// Sends a result file, with the recording's name included in the download's name.

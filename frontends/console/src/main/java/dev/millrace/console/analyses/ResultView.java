@@ -163,6 +163,6 @@ public record ResultView(
   public List<Breadcrumb> crumbs(Formats formats) {
     return List.of(
         new Breadcrumb("Analyses", ListPages.defaultListUrl(folder.bucket())),
-        new Breadcrumb(formats.name(place().name()), ListPages.url(place(), "")));
+        new Breadcrumb(formats.name(place().name()), place().analysesUrl("")));
   }
 }

@@ -10,12 +10,6 @@ import java.util.Map;
 /// Sends the images produced by a user's analysis script. Whatever they contain, the headers make
 /// the browser treat them as PNG and execute nothing.
 final class ScriptPictures {
-  private static final Map<String, String> HEADERS =
-      Map.of(
-          "Content-Type", "image/png",
-          "X-Content-Type-Options", "nosniff",
-          "Content-Security-Policy", "sandbox",
-          "Cache-Control", "no-store");
 
   private ScriptPictures() {}
 
@@ -26,6 +20,8 @@ final class ScriptPictures {
     }
     byte[] bytes =
         ResultFolder.of(request).source(request.millrace(), file).bytes(0, Script.MAX_BYTES);
-    request.exchange().respond(new Response(200, HEADERS, bytes));
+    Map<String, String> headers = ConsoleRequest.dataHeaders("image/png");
+    headers.put("Content-Security-Policy", "sandbox");
+    request.exchange().respond(new Response(200, headers, bytes));
   }
 }

@@ -108,7 +108,7 @@ public final class StartPages {
     }
     request.done(
         "Started analysing " + request.formats().count(plan.items().size(), "recording"),
-        ListPages.url(Folder.of(request), /* action= */ ""));
+        Folder.of(request).analysesUrl(""));
   }
 
   /// Stores Millrace's synthetic sample recordings in a subfolder of the current folder, and starts
@@ -137,7 +137,7 @@ public final class StartPages {
           files.put(Files.PutRequest.of(folder.bucket(), key), sample.stream(0)).ref();
       submit(request, List.of(StoredSource.of(files, stored)), BuiltIn.STANDARD, preview);
     }
-    request.done("Added the synthetic samples", ListPages.url(folder, /* action= */ ""));
+    request.done("Added the synthetic samples", folder.analysesUrl(""));
   }
 
   /// Describes, for the preview, results that are written to `subfolder` and derive from the files

@@ -15,7 +15,6 @@ import dev.millrace.client.operation.BackupOperations.OfTarget;
 import dev.millrace.client.operation.BackupOperations.ResumeStore;
 import dev.millrace.client.operation.BackupOperations.StartBackupTask;
 import dev.millrace.client.operation.HealthOperations;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Formats;
@@ -70,13 +69,12 @@ public final class BackupPages {
     routes.get(
         PATH + "/remove",
         request ->
-            new Confirmation(
-                    "Remove this target?",
-                    "Millrace will stop backing up to %s. Existing snapshots are kept, and you will need the recovery key to open them."
-                        .formatted(target(request)),
-                    url("remove", target(request)),
-                    "Remove target")
-                .showDialog(request));
+            request.confirm(
+                "Remove this target?",
+                "Millrace will stop backing up to %s. Existing snapshots are kept, and you will need the recovery key to open them."
+                    .formatted(target(request)),
+                url("remove", target(request)),
+                "Remove target"));
     routes.post(
         PATH + "/remove",
         request -> {
@@ -93,12 +91,10 @@ public final class BackupPages {
     routes.get(
         PATH + "/opt-out",
         request ->
-            new Confirmation(
-                    "Go without a backup?",
-                    "Files with only one copy will be lost if their disk fails, and Millrace will stop warning you about this.",
-                    PATH + "/opt-out",
-                    "Opt out")
-                .showDialog(request));
+            request.confirm(
+                "Go without a backup?",
+                "Files with only one copy will be lost if their disk fails, and Millrace will stop warning you about this.",
+                "Opt out"));
     routes.post(PATH + "/opt-out", request -> optOut(request, live, true, "Opted out of backups."));
     routes.post(
         PATH + "/opt-in", request -> optOut(request, live, false, "Turned the warning back on."));

@@ -4,9 +4,7 @@ import dev.millrace.client.operation.WatcherOperations;
 import dev.millrace.client.operation.WatcherOperations.WatcherId;
 import dev.millrace.client.operation.WatcherOperations.WatcherState;
 import dev.millrace.console.admin.SettingsPages;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.Routes;
-import dev.millrace.console.frame.Url;
 import java.time.Duration;
 
 /// The console page that lists watchers. A watcher is a `millrace sync --watch` process on a PC,
@@ -23,12 +21,10 @@ public final class WatcherPages {
     routes.get(
         PATH + "/{id}/remove",
         request ->
-            new Confirmation(
-                    "Remove this watcher?",
-                    "Millrace stops monitoring it and clears its alerts. No files are deleted. If the watcher is still running, it reappears when it next checks in.",
-                    PATH + "/" + Url.encode(request.path("id")) + "/remove",
-                    "Remove watcher")
-                .showDialog(request));
+            request.confirm(
+                "Remove this watcher?",
+                "Millrace stops monitoring it and clears its alerts. No files are deleted. If the watcher is still running, it reappears when it next checks in.",
+                "Remove watcher"));
     routes.post(
         PATH + "/{id}/remove",
         request -> {

@@ -1,7 +1,7 @@
 package dev.millrace.console.files;
 
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
+import dev.millrace.base.Failures;
 import dev.millrace.client.Files;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Url;
@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
@@ -119,14 +120,7 @@ record Batch(
   }
 
   private static <T> Optional<T> unlessChanged(Function<Listed, Optional<T>> change, Listed entry) {
-    try {
-      return change.apply(entry);
-    } catch (MillraceException e) {
-      if (List.of(ErrorCode.INPUT_CHANGED, ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION)
-          .contains(e.code())) {
-        return Optional.empty();
-      }
-      throw e;
-    }
+    var changed = Set.of(ErrorCode.INPUT_CHANGED, ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION);
+    return Failures.emptyOn(changed, () -> change.apply(entry)).flatMap(Function.identity());
   }
 }

@@ -4,7 +4,6 @@ import static dev.millrace.base.MillraceException.invalid;
 
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.archive.FolderZip;
-import dev.millrace.client.serve.ContentDisposition;
 import dev.millrace.client.serve.VersionResponse;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
@@ -61,13 +60,7 @@ public final class Downloads {
     Folder folder = selection.folder();
     String name = selection.size() == 1 ? selection.firstName() : folder.name();
     List<String> prefixes = selection.folders().stream().map(Folder::prefix).toList();
-    Map<String, String> headers =
-        Map.of(
-            "Content-Type", "application/zip",
-            "Content-Disposition", ContentDisposition.attachment(name + ".zip"),
-            "Content-Security-Policy", "sandbox",
-            "X-Content-Type-Options", "nosniff",
-            "Cache-Control", "no-store");
+    Map<String, String> headers = ConsoleRequest.zipHeaders(name);
     try (FolderZip zip =
         FolderZip.of(
             request.files(), folder.bucket(), folder.prefix(), selection.files(), prefixes)) {

@@ -82,7 +82,7 @@ public final class FilePages {
     Files files = request.files();
     ObjectInfo file = files.stat(ref(request));
     Order order = Order.parse(request.query().text("sort"));
-    int sheet = Math.clamp(request.query().number("sheet").orElse(0L), 0, Integer.MAX_VALUE);
+    int sheet = request.query().clamped("sheet", 0, Integer.MAX_VALUE);
     request.page(
         "files/view",
         new VersionPreview(

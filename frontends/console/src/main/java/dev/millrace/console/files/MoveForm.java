@@ -172,7 +172,7 @@ public final class MoveForm {
       fields.put("numbered", "on");
     }
     var parts = new Renames(request.files(), renames, fields.containsKey("numbered"));
-    int index = Math.clamp(form.number("part").orElse(0L), 0, parts.partCount() - 1);
+    int index = form.clamped("part", 0, parts.partCount() - 1);
     Optional<String> runningMoveId = form.optional("move");
     Optional<Progress> progress;
     // Poll the running part, or else start the next one. Only the first part may need a dialog,

@@ -74,7 +74,7 @@ public final class MoveOrCopyFlow {
     this.source = selection.folder().bucket();
     this.target = Picker.target(request);
 
-    this.index = Math.clamp(form.number("index").orElse(0L), 0, selection.size());
+    this.index = form.clamped("index", 0, selection.size());
     this.newPath = form.decoded("to").stream().findFirst();
     this.after = form.decoded("after").stream().findFirst();
   }

@@ -201,7 +201,7 @@ public sealed interface Preview {
     return header.length > depthOffset && header[1] == 'P' && header[depthOffset] == Short.SIZE;
   }
 
-  private static byte[] head(Files files, ObjectInfo file, int maxBytes) {
+  static byte[] head(Files files, ObjectInfo file, int maxBytes) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     files.get(file.ref(), new ByteRange.Between(0, maxBytes - 1L), bytes);
     return bytes.toByteArray();

@@ -42,8 +42,7 @@ public final class SearchPages {
 
   static void show(ConsoleRequest request, Search search) {
     ListingCursor cursor = ListingCursor.of(request.query());
-    int alreadyShown =
-        Math.clamp(request.query().number("shown").orElse(0L), 0, Listing.PAGE_ENTRIES - 1);
+    int alreadyShown = request.query().clamped("shown", 0, Listing.PAGE_ENTRIES - 1);
     Search.Page page = search.read(request, cursor, Listing.PAGE_ENTRIES - alreadyShown);
     List<String> places =
         Stream.concat(

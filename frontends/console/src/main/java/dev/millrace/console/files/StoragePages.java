@@ -14,8 +14,6 @@ import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyHistory;
-import dev.millrace.model.ListPage;
-import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import java.util.HashSet;
@@ -103,14 +101,8 @@ public final class StoragePages {
   }
 
   private static Stream<KeyHistory> histories(ConsoleRequest request, Folder folder, String after) {
-    ListRequest first = Listing.request(folder, "", /* allVersions= */ true, after);
     return KeyHistory.of(
-        Stream.iterate(
-                Optional.of(request.files().list(first)),
-                Optional::isPresent,
-                page ->
-                    page.flatMap(ListPage::next).map(it -> request.files().list(first.from(it))))
-            .flatMap(page -> page.orElseThrow().entries().stream()));
+        Listing.request(folder, "", /* allVersions= */ true, after).entries(request.files()::list));
   }
 
   /// Oldest first.

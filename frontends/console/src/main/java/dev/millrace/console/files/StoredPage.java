@@ -2,6 +2,7 @@ package dev.millrace.console.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.base.BlockOutput;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -130,7 +131,7 @@ public record StoredPage(String name, String source, List<Breadcrumb> links) {
 
   /// Decodes a page as it declares, unless the user has chosen an encoding. The frame gets text, so
   /// the browser ignores the declaration. Decoding stops at the first invalid byte.
-  private static final class PageDecoder extends OutputStream {
+  private static final class PageDecoder extends BlockOutput {
     private final Writer text;
     private final Optional<String> chosen;
 
@@ -143,11 +144,6 @@ public record StoredPage(String name, String source, List<Breadcrumb> links) {
     PageDecoder(Writer text, Optional<String> chosen) {
       this.text = text;
       this.chosen = chosen;
-    }
-
-    @Override
-    public void write(int b) throws IOException {
-      write(new byte[] {(byte) b}, 0, 1);
     }
 
     @Override
@@ -182,7 +178,7 @@ public record StoredPage(String name, String source, List<Breadcrumb> links) {
   /// Escapes UTF-8 text for a double-quoted attribute.
   ///
   /// Nothing is sent before the first write, so that a refused read still gets an error page.
-  private static final class AttributeOutput extends OutputStream {
+  private static final class AttributeOutput extends BlockOutput {
     private static final byte[] AMPERSAND = "&amp;".getBytes(UTF_8);
     private static final byte[] QUOTE = "&quot;".getBytes(UTF_8);
 
@@ -208,11 +204,6 @@ public record StoredPage(String name, String source, List<Breadcrumb> links) {
         }
       }
       pending.write(bytes, copied, end - copied);
-    }
-
-    @Override
-    public void write(int b) throws IOException {
-      write(new byte[] {(byte) b}, 0, 1);
     }
 
     @Override

@@ -49,7 +49,7 @@ public final class TrashPages {
     Selection selection = Selection.of(request);
     Form form = request.form();
     List<String> paths = FileChanges.paths(selection).paths();
-    int index = Math.clamp(form.number("index").orElse(0L), 0, paths.size());
+    int index = form.clamped("index", 0, paths.size());
     Optional<String> after = form.decoded("after").stream().findFirst();
     long count = 0;
     long lockedFiles = form.number("locked").orElse(0L);

@@ -8,10 +8,8 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
-import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.SymbolicLinks;
-import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Optional;
 
@@ -49,10 +47,9 @@ public record VersionDiff(ObjectInfo older, ObjectInfo newer, List<String> lines
     if (version.sizeBytes() > MAX_BYTES) {
       throw tooLarge("a version is larger than 1 MiB");
     }
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    files.get(SymbolicLinks.requireFile(version).ref(), new ByteRange.Between(0, MAX_BYTES), bytes);
+    byte[] bytes = Preview.head(files, SymbolicLinks.requireFile(version), MAX_BYTES);
     String text =
-        StoredText.decode(version, bytes.toByteArray(), encoding)
+        StoredText.decode(version, bytes, encoding)
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.BAD_INPUT,

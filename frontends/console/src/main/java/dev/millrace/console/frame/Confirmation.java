@@ -4,9 +4,4 @@ package dev.millrace.console.frame;
 ///
 /// @param action the URL to which the confirmation is posted
 /// @param submit the button's label
-public record Confirmation(String title, String text, String action, String submit) {
-  /// Opens the dialog.
-  public void showDialog(ConsoleRequest request) {
-    request.dialog("frame/confirm", this);
-  }
-}
+public record Confirmation(String title, String text, String action, String submit) {}

@@ -13,6 +13,7 @@ import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.client.serve.ContentDisposition;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
 import dev.millrace.model.BucketName;
@@ -215,6 +216,43 @@ public final class ConsoleRequest {
     header("HX-Retarget", "#dialog");
     header("HX-Reswap", "innerHTML");
     fragment(template, view);
+  }
+
+  /// Opens a dialog that asks the user to confirm a change, and then posts to this request's path.
+  ///
+  /// @param submit the button's label
+  public void confirm(String title, String text, String submit) {
+    confirm(title, text, exchange.path(), submit);
+  }
+
+  /// Opens a dialog that asks the user to confirm a change, and then posts to `action`.
+  public void confirm(String title, String text, String action, String submit) {
+    dialog("frame/confirm", new Confirmation(title, text, action, submit));
+  }
+
+  /// Responds with data for a page, such as JSON or an image.
+  public void respond(String mediaType, byte[] body) {
+    exchange.respond(new Response(200, dataHeaders(mediaType), body));
+  }
+
+  /// The headers of a response that browsers must neither cache nor treat as another type.
+  public static Map<String, String> dataHeaders(String mediaType) {
+    return new HashMap<>(
+        Map.of(
+            "Content-Type",
+            mediaType,
+            "X-Content-Type-Options",
+            "nosniff",
+            "Cache-Control",
+            "no-store"));
+  }
+
+  /// The headers of a ZIP archive that browsers save as `name` with the extension `.zip`.
+  public static Map<String, String> zipHeaders(String name) {
+    Map<String, String> headers = dataHeaders("application/zip");
+    headers.put("Content-Disposition", ContentDisposition.attachment(name + ".zip"));
+    headers.put("Content-Security-Policy", "sandbox");
+    return headers;
   }
 
   /// Responds to a completed change by showing `message` as a toast and loading the page at `url`.

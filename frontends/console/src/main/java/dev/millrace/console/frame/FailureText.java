@@ -4,6 +4,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.ErrorMessage;
+import dev.millrace.base.Text;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.TaskFailure;
 import java.util.Optional;
@@ -194,7 +195,7 @@ public record FailureText(String title, String advice, String location, String t
   /// Turns a command-line hint into a sentence for the console, or into "" if nothing is left.
   private static String hint(String hint) {
     String text = MessageSentences.withoutTerminal(OptionLabels.ofJob(hint));
-    return text.isEmpty() ? "" : Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".";
+    return text.isEmpty() ? "" : Text.capitalized(text) + ".";
   }
 
   /// Says which input a task failed on. If the task had several, the details give only the first

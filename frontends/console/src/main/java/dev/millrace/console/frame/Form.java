@@ -144,6 +144,11 @@ public final class Form {
         });
   }
 
+  /// The number in a field, limited to the range from `min` to `max`. A missing field gives `min`.
+  public int clamped(String name, int min, int max) {
+    return Math.clamp(number(name).orElse(0L), min, max);
+  }
+
   /// Reverses [Url#encode].
   public static String decode(String text) {
     try {

@@ -1,5 +1,6 @@
 package dev.millrace.console.frame;
 
+import dev.millrace.base.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -72,7 +73,7 @@ public final class MessageSentences {
         parts.set(0, subject + ": " + parts.getFirst());
       }
     }
-    return parts.stream().map(MessageSentences::capitalized).collect(Collectors.joining(". "));
+    return parts.stream().map(Text::capitalized).collect(Collectors.joining(". "));
   }
 
   /// Splits a message at each `: ` that isn't inside a quotation.
@@ -87,10 +88,6 @@ public final class MessageSentences {
     }
     parts.add(message.substring(start));
     return parts;
-  }
-
-  private static String capitalized(String text) {
-    return text.isEmpty() ? text : Character.toUpperCase(text.charAt(0)) + text.substring(1);
   }
 
   static boolean isQuoted(String message, int index) {
@@ -116,9 +113,7 @@ public final class MessageSentences {
   /// stop. A leading file name keeps its case.
   public static String sentence(String message) {
     String text = withoutCommands(message);
-    return (text.matches("(?s)[a-z]+ .*")
-            ? Character.toUpperCase(text.charAt(0)) + text.substring(1)
-            : text)
+    return (text.matches("(?s)[a-z]+ .*") ? Text.capitalized(text) : text)
         + (text.matches("(?s).*[.?]") ? "" : ".");
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.console.frame;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
 import dev.millrace.client.access.Caller;
 import dev.millrace.http.ErrorStatus;
 import dev.millrace.model.BucketName;
@@ -119,8 +120,6 @@ public record Problem(
   }
 
   private static String sentence(String message) {
-    return message.isEmpty()
-        ? message
-        : Character.toUpperCase(message.charAt(0)) + message.substring(1) + ".";
+    return message.isEmpty() ? message : Text.capitalized(message) + ".";
   }
 }

@@ -76,8 +76,8 @@ final class DecoderCommand {
                     Files.isDirectory(file.getValue())))
             .toList(),
         LIMITS,
-        SandboxRequest.Trust.STRICT,
-        List.of(),
-        Optional.empty());
+        /* unsandboxed= */ false,
+        /* folders= */ List.of(),
+        /* software= */ Optional.empty());
   }
 }

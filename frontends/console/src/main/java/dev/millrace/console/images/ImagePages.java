@@ -12,7 +12,6 @@ import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Problem;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
-import dev.millrace.http.Response;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
@@ -20,7 +19,6 @@ import dev.millrace.model.SymbolicLinks;
 import dev.millrace.sandbox.Sandbox;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 
 /// Serves thumbnails and larger previews of stored images to the web console, as JPEG. Thread-safe.
@@ -38,14 +36,6 @@ public final class ImagePages {
   private static final int MAX_PAGE = 1_000_000;
 
   private static final Duration TIME_LIMIT = Duration.ofSeconds(20);
-  private static final Map<String, String> HEADERS =
-      Map.of(
-          "Content-Type",
-          "image/jpeg",
-          "X-Content-Type-Options",
-          "nosniff",
-          "Cache-Control",
-          "no-store");
 
   /// A preview of one page, counted from 1.
   public record View(ObjectRef file, int page, Picture picture) {
@@ -125,7 +115,7 @@ public final class ImagePages {
     } else {
       cache.put(cacheSecret(file, page), jpeg);
     }
-    request.exchange().respond(new Response(200, HEADERS, jpeg));
+    request.respond("image/jpeg", jpeg);
   }
 
   /// Sends the thumbnail of a file in a share link.
@@ -143,11 +133,11 @@ public final class ImagePages {
               thumbnails.put(secret, converted);
               return converted;
             });
-    request.exchange().respond(new Response(200, HEADERS, jpeg));
+    request.respond("image/jpeg", jpeg);
   }
 
   private static int page(ConsoleRequest request) {
-    return Math.clamp(request.query().number("page").orElse(1L), 1, MAX_PAGE);
+    return request.query().clamped("page", 1, MAX_PAGE);
   }
 
   /// Returns the secret from which [ThumbnailCache] derives the lookup key and the encryption key

@@ -4,7 +4,6 @@ import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.operation.QuotaOperations;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.model.BucketName;
@@ -88,21 +87,17 @@ public final class JobActions {
   private static void askToCancel(ConsoleRequest request) {
     var job = new JobSummary(request.jobs().progress(JobPages.id(request)), Optional.empty());
     if (job.job().keptBytes().isPresent()) {
-      new Confirmation(
-              "Discard the kept output?",
-              "This frees %s. To get the result, you will have to run the whole job again. Stored files won’t change."
-                  .formatted(request.formats().size(job.job().keptBytes().get())),
-              job.url() + "/cancel",
-              "Discard output")
-          .showDialog(request);
+      request.confirm(
+          "Discard the kept output?",
+          "This frees %s. To get the result, you will have to run the whole job again. Stored files won’t change."
+              .formatted(request.formats().size(job.job().keptBytes().get())),
+          "Discard output");
       return;
     }
-    new Confirmation(
-            "Stop this job?",
-            "No result will be stored, and the work so far will be lost. Your input files won’t change.",
-            job.url() + "/cancel",
-            "Stop job")
-        .showDialog(request);
+    request.confirm(
+        "Stop this job?",
+        "No result will be stored, and the work so far will be lost. Your input files won’t change.",
+        "Stop job");
   }
 
   private static void cancel(ConsoleRequest request) {

@@ -55,12 +55,7 @@ public final class JobLogs {
   /// @param liveUrl the URL from which the browser fetches the next update of the job's page
   /// @param next the URL of the next page of logs, if there is one
   public record Logs(
-      List<Log> logs,
-      int hidden,
-      boolean partial,
-      String shown,
-      String liveUrl,
-      Optional<String> next) {}
+      List<Log> logs, int hidden, boolean partial, String liveUrl, Optional<String> next) {}
 
   /// A page of attempts.
   ///
@@ -156,7 +151,6 @@ public final class JobLogs {
             .toList(),
         /* hidden= */ Math.max(0, live.size() - PAGE_LOGS),
         /* partial= */ !isFirstPage || !task.isEmpty(),
-        /* shown= */ digests,
         Url.of("/live" + page, "after", after, "from", from, "shown", digests),
         from + PAGE_LOGS < listing.entries().size()
             ? Optional.of(Url.of(page, "after", after, "from", from + PAGE_LOGS))
@@ -186,7 +180,7 @@ public final class JobLogs {
 
   private static void attempts(ConsoleRequest request, LiveData live) {
     var summary = new JobSummary(request.jobs().progress(JobPages.id(request)), Optional.empty());
-    int from = Math.clamp(request.query().number("from").orElse(0L), 0, Integer.MAX_VALUE);
+    int from = request.query().clamped("from", 0, Integer.MAX_VALUE);
     List<TaskAttempt> found = request.jobs().pieces(summary.job().id(), from).attempts();
     request.page(
         "jobs/attempts",

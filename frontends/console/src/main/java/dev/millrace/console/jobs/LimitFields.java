@@ -6,7 +6,6 @@ import dev.millrace.console.frame.Form;
 import dev.millrace.model.TaskLimits;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -58,13 +57,7 @@ public enum LimitFields {
           .stripTrailingZeros()
           .toPlainString();
     }
-    for (String unit : List.of("TiB", "GiB", "MiB", "KiB")) {
-      long bytes = ByteUnits.parse("1" + unit);
-      if (amount > 0 && amount % bytes == 0) {
-        return amount / bytes + " " + unit;
-      }
-    }
-    return amount + " B";
+    return amount == 0 ? "0 B" : ByteUnits.formatExactly(amount);
   }
 
   /// The limits that differ from their defaults.

@@ -7,7 +7,6 @@ import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// A file or folder path as a user types it: `bucket/key` or `bucket/folder/`, optionally preceded
@@ -41,12 +40,8 @@ public record Location(BucketName bucket, String path) {
 
   /// The listing entries of this file, or of the files in this folder and its subfolders.
   public Stream<Listed> entries(Files files) {
-    ListRequest all = ListRequest.all(bucket, path);
-    return Stream.iterate(
-            Optional.of(files.list(all)),
-            Optional::isPresent,
-            page -> page.orElseThrow().next().map(all::from).map(files::list))
-        .flatMap(page -> page.orElseThrow().entries().stream())
+    return ListRequest.all(bucket, path)
+        .entries(files::list)
         .takeWhile(it -> isFolder() || it.key().value().equals(path))
         .filter(it -> !it.folderMarker());
   }

@@ -12,7 +12,6 @@ import dev.millrace.console.files.ChangePreview;
 import dev.millrace.console.files.Folder;
 import dev.millrace.console.files.Listing;
 import dev.millrace.console.files.Picker;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
@@ -112,12 +111,10 @@ public final class ResultActions {
   }
 
   private static void askToDelete(ConsoleRequest request) {
-    new Confirmation(
-            "Delete " + request.formats().name(ResultName.of(explain(request))) + "?",
-            "Its links stop working. Your input stays, and so does a copy that you saved to Files.",
-            request.exchange().path(),
-            "Delete the result")
-        .showDialog(request);
+    request.confirm(
+        "Delete " + request.formats().name(ResultName.of(explain(request))) + "?",
+        "Its links stop working. Your input stays, and so does a copy that you saved to Files.",
+        "Delete the result");
   }
 
   private static void delete(ConsoleRequest request) {

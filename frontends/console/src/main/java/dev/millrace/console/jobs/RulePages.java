@@ -13,7 +13,6 @@ import dev.millrace.client.operation.RuleOperations.RuleName;
 import dev.millrace.client.operation.RuleOperations.RuleOrphans;
 import dev.millrace.client.operation.RuleOperations.RuleStatus;
 import dev.millrace.console.files.ChangePreview;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
@@ -62,12 +61,10 @@ public final class RulePages {
     routes.get(
         "/rules/{name}/remove",
         request ->
-            new Confirmation(
-                    "Remove this rule?",
-                    "Its running jobs will be cancelled. Existing results are kept.",
-                    url(name(request).name()) + "/remove",
-                    "Remove rule")
-                .showDialog(request));
+            request.confirm(
+                "Remove this rule?",
+                "Its running jobs will be cancelled. Existing results are kept.",
+                "Remove rule"));
     routes.post(
         "/rules/{name}/remove",
         request -> {

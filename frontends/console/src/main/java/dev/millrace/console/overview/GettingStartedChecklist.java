@@ -80,7 +80,7 @@ public record GettingStartedChecklist(
   /// therefore also marks the key as saved. The query parameter `number` identifies the key, and
   /// the call fails if the key has been rotated since the page was loaded.
   private static void confirm(ConsoleRequest request, boolean hideChecklist, String message) {
-    int keyNumber = Math.clamp(request.query().number("number").orElse(0L), 0, Integer.MAX_VALUE);
+    int keyNumber = request.query().clamped("number", 0, Integer.MAX_VALUE);
     request.call(
         FirstDayOperations.CONFIRM, new FirstDayOperations.KeySaved(keyNumber, hideChecklist));
     request.done(message, "/");

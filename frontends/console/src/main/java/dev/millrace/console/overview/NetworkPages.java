@@ -2,7 +2,6 @@ package dev.millrace.console.overview;
 
 import dev.millrace.client.operation.NetworkOperations;
 import dev.millrace.client.operation.NetworkOperations.SetNetworkAccess;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.http.Hosts;
@@ -50,15 +49,13 @@ final class NetworkPages {
   }
 
   private static void askToDisable(ConsoleRequest request) {
-    new Confirmation(
-            "Disable network access?",
-            "Other computers will be disconnected, and their uploads will stop. Links and invitations won’t open there until you enable it again."
-                + (isLocal(request)
-                    ? ""
-                    : " You are connected over the network, so you will be disconnected too. You can enable it again only on the computer that runs Millrace."),
-            PATH + "/disable",
-            "Disable")
-        .showDialog(request);
+    request.confirm(
+        "Disable network access?",
+        "Other computers will be disconnected, and their uploads will stop. Links and invitations won’t open there until you enable it again."
+            + (isLocal(request)
+                ? ""
+                : " You are connected over the network, so you will be disconnected too. You can enable it again only on the computer that runs Millrace."),
+        "Disable");
   }
 
   private static boolean isLocal(ConsoleRequest request) {

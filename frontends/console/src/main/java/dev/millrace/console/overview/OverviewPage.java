@@ -1,6 +1,6 @@
 package dev.millrace.console.overview;
 
-import dev.millrace.base.MillraceException;
+import dev.millrace.base.Failures;
 import dev.millrace.console.backup.BackupPages;
 import dev.millrace.console.files.RecentFiles;
 import dev.millrace.console.frame.ConsoleRequest;
@@ -84,11 +84,6 @@ public final class OverviewPage {
   }
 
   private static View view(ConsoleRequest request, LiveData live) {
-    StoreState store = live.store(request);
-    try {
-      return new View(store, Optional.of(live.jobs(request)));
-    } catch (MillraceException e) {
-      return new View(store, Optional.empty());
-    }
+    return new View(live.store(request), Failures.emptyOnFailure(() -> live.jobs(request)));
   }
 }

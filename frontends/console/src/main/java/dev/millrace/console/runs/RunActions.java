@@ -8,7 +8,6 @@ import dev.millrace.client.operation.WorkflowOperations.Cleanup;
 import dev.millrace.client.operation.WorkflowOperations.CleanupPlan;
 import dev.millrace.client.operation.WorkflowOperations.CleanupScope;
 import dev.millrace.client.operation.WorkflowOperations.RunId;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
@@ -35,12 +34,11 @@ public final class RunActions {
     routes.get(
         "/runs/{id}/cancel",
         request ->
-            new Confirmation(
-                    "Stop this run?",
-                    "The engine and its active steps will be stopped. The files of finished steps are kept, so you can resume the run later.",
-                    url(request.path("id"), "cancel"),
-                    "Stop run")
-                .showDialog(request));
+            request.confirm(
+                "Stop this run?",
+                "The engine and its active steps will be stopped. The files of finished steps are kept, so you can resume the run later.",
+                url(request.path("id"), "cancel"),
+                "Stop run"));
     routes.post(
         "/runs/{id}/cancel",
         request -> {

@@ -93,7 +93,7 @@ public final class RunPages {
   }
 
   private static int position(ConsoleRequest request) {
-    return Math.clamp(request.query().number("first").orElse(0L), 0, Integer.MAX_VALUE / 2);
+    return request.query().clamped("first", 0, Integer.MAX_VALUE / 2);
   }
 
   private static View view(ConsoleRequest request, LiveData live) {

@@ -11,7 +11,6 @@ import dev.millrace.console.files.NaturalNameOrder;
 import dev.millrace.console.files.Selection;
 import dev.millrace.console.files.StoredPage;
 import dev.millrace.console.frame.Breadcrumb;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
@@ -39,12 +38,10 @@ public final class AccountSharePages {
     routes.get(
         "/received/{id}/remove",
         request ->
-            new Confirmation(
-                    "Remove your access?",
-                    "You will no longer be able to open these files. Your colleague keeps them.",
-                    request.exchange().path(),
-                    "Remove access")
-                .showDialog(request));
+            request.confirm(
+                "Remove your access?",
+                "You will no longer be able to open these files. Your colleague keeps them.",
+                "Remove access"));
     routes.post(
         "/received/{id}/remove",
         request -> {

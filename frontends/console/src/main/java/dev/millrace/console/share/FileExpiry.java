@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /// @param keepMillis the time to which the file's retention can be extended: the link's expiry, or
 ///   a year from now if the link has none
 /// @param byLifecycle whether a lifecycle rule sets the expiry, in which case it can't be postponed
-public record FileExpiry(Link link, long millis, long keepMillis, boolean byLifecycle) {
+public record FileExpiry(long millis, long keepMillis, boolean byLifecycle) {
   private static final Comparator<RetentionOperations.Why> EARLIEST =
       Comparator.comparingLong(retention -> retention.keptUntilMillis().orElse(Long.MAX_VALUE));
 
@@ -49,7 +49,6 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
         .min(EARLIEST)
         .map(retention ->
             new FileExpiry(
-                link,
                 retention.keptUntilMillis().orElseThrow(),
                 keepMillis,
                 retention.lifecycle().isPresent()));

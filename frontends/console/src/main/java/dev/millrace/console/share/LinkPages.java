@@ -8,11 +8,9 @@ import dev.millrace.client.operation.LinkOperations.LinkId;
 import dev.millrace.client.operation.LinkOperations.Links;
 import dev.millrace.client.operation.LinkOperations.ListLinks;
 import dev.millrace.client.operation.LinkOperations.State;
-import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
-import dev.millrace.console.frame.Url;
 import dev.millrace.model.ListRequest;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -145,21 +143,17 @@ public final class LinkPages {
   }
 
   private static void askToResume(ConsoleRequest request) {
-    new Confirmation(
-            "Resume this link?",
-            "It was suspended because its files were moved or deleted. It will apply to everything that is now in %s, which may include other files."
-                .formatted(request.formats().name(link(request).describe())),
-            PATH + "/" + Url.encode(request.path("id")) + "/resume",
-            "Resume link")
-        .showDialog(request);
+    request.confirm(
+        "Resume this link?",
+        "It was suspended because its files were moved or deleted. It will apply to everything that is now in %s, which may include other files."
+            .formatted(request.formats().name(link(request).describe())),
+        "Resume link");
   }
 
   private static void askToRevoke(ConsoleRequest request) {
-    new Confirmation(
-            "Revoke this link?",
-            "The link will stop working permanently. The files aren’t deleted, and you can share them again with a new link.",
-            PATH + "/" + Url.encode(request.path("id")) + "/revoke",
-            "Revoke link")
-        .showDialog(request);
+    request.confirm(
+        "Revoke this link?",
+        "The link will stop working permanently. The files aren’t deleted, and you can share them again with a new link.",
+        "Revoke link");
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
 import dev.millrace.client.Access;
 import dev.millrace.client.LinkPlan;
 import dev.millrace.client.PublicLinks;
@@ -12,7 +13,6 @@ import dev.millrace.client.PublicLinks.OpenLink;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.ErrorJson;
 import dev.millrace.client.api.PlanJson;
-import dev.millrace.client.serve.ContentDisposition;
 import dev.millrace.client.serve.VersionResponse;
 import dev.millrace.console.files.StoredPage;
 import dev.millrace.console.frame.Breadcrumb;
@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -61,31 +62,19 @@ public final class SharePages {
   }
 
   public static void addTo(Routes routes, Access access, ImagePages images) {
-    String template = PublicLinks.PATH + "{token}";
+    String link = PublicLinks.PATH + "{token}";
+    Function<Consumer<SharePages>, Consumer<ConsoleRequest>> handler =
+        action -> request -> new SharePages(access, request).respond(action);
+    routes.addPublic("GET", link, handler.apply(SharePages::get));
+    routes.addPublic("POST", link, handler.apply(SharePages::unlock));
+    routes.addPublic("GET", link + "/thumbnail", handler.apply(it -> it.thumbnail(images)));
+    routes.addPublic("GET", link + "/page", handler.apply(SharePages::page));
     routes.addPublic(
-        "GET", template, request -> new SharePages(access, request).respond(SharePages::get));
-    routes.addPublic(
-        "POST", template, request -> new SharePages(access, request).respond(SharePages::unlock));
-    routes.addPublic(
-        "GET",
-        template + "/thumbnail",
-        request -> new SharePages(access, request).respond(it -> it.thumbnail(images)));
-    routes.addPublic(
-        "GET",
-        template + "/page",
-        request -> new SharePages(access, request).respond(SharePages::page));
-    routes.addPublic(
-        "PUT",
-        template + "/{name}",
-        request -> new SharePages(access, request).respond(it -> it.upload(request.path("name"))));
+        "PUT", link + "/{name}", handler.apply(it -> it.upload(it.request.path("name"))));
     // The name can also be passed in the query, because the server rejects paths with an encoded
     // '%'.
     routes.addPublic(
-        "PUT",
-        template,
-        request ->
-            new SharePages(access, request)
-                .respond(it -> it.upload(request.query().required("name"))));
+        "PUT", link, handler.apply(it -> it.upload(it.request.query().required("name"))));
   }
 
   /// Runs a route's action, and reports a failure as a web page to browsers or as JSON to other
@@ -236,11 +225,8 @@ public final class SharePages {
 
   private void sendZip(OpenLink link, String path) {
     String name = SharePageContent.name(link.about(), path);
-    Map<String, String> headers = new HashMap<>(CONTENT_HEADERS);
-    headers.put("Content-Type", "application/zip");
-    headers.put("Content-Disposition", ContentDisposition.attachment(name + ".zip"));
-    headers.put("X-Content-Type-Options", "nosniff");
-    headers.put("Content-Security-Policy", "sandbox");
+    Map<String, String> headers = ConsoleRequest.zipHeaders(name);
+    headers.putAll(CONTENT_HEADERS);
     link.zip(path, writer -> exchange.respond(200, headers, OptionalLong.empty(), writer::accept));
   }
 
@@ -337,7 +323,7 @@ public final class SharePages {
   private static String sentences(MillraceException failure) {
     return Stream.of(String.valueOf(failure.getMessage()).split(": ", 3))
         .skip(1)
-        .map(part -> Character.toUpperCase(part.charAt(0)) + part.substring(1) + ".")
+        .map(part -> Text.capitalized(part) + ".")
         .collect(Collectors.joining(" "));
   }
 
