@@ -193,7 +193,7 @@ public final class StandIns implements AutoCloseable {
 
   private void accept(ToIntFunction<StandInCall> handler) {
     try (var lines =
-        new BufferedReader(new InputStreamReader(PipeCall.reader(requests), US_ASCII))) {
+        new BufferedReader(new InputStreamReader(StandInCall.reader(requests), US_ASCII))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.matches("\\d{1,10}")) {
           long pid = Long.parseLong(line);
@@ -207,7 +207,7 @@ public final class StandIns implements AutoCloseable {
   }
 
   private void handle(long pid, ToIntFunction<StandInCall> handler) {
-    try (PipeCall call = new PipeCall(folder.resolve("calls"), pid)) {
+    try (StandInCall call = new StandInCall(folder.resolve("calls"), pid)) {
       call.connect();
       call.finish(handler.applyAsInt(call));
     } catch (IOException | UncheckedIOException | MillraceException _) {
