@@ -27,7 +27,7 @@ import java.util.TreeSet;
 /// is uploaded if it is read-only. If it is writable, it is refused, because the step's changes
 /// would never reach this PC. The exception is an empty folder at `/tmp` or `/var/tmp`, which
 /// becomes the step's own temporary space.
-final class BindPlanner {
+record BindPlanner(WorkflowFolder folder, LocalUploads uploads) {
   /// What to mount in a step's container.
   ///
   /// @param temporaryDirectories the paths of empty, writable folders whose contents are discarded
@@ -39,14 +39,6 @@ final class BindPlanner {
   // Limits on how much `likelyInputs` lists. An input can be a folder with many files.
   private static final int MAX_EXAMINED_INPUTS = 16;
   private static final int MAX_FILES_PER_INPUT = 32;
-
-  private final WorkflowFolder folder;
-  private final LocalUploads uploads;
-
-  BindPlanner(WorkflowFolder folder, LocalUploads uploads) {
-    this.folder = folder;
-    this.uploads = uploads;
-  }
 
   /// Plans the binds for all volumes of a container. If a path is requested both as a bind and as a
   /// temporary folder, the bind wins.

@@ -28,6 +28,11 @@ final class ContainerRequest {
     static Volume readOnly(Path source, String target) {
       return new Volume(source, target, /* writable= */ false, /* required= */ true);
     }
+
+    /// A writable folder that has the same path in the container.
+    static Volume inPlace(Path folder) {
+      return new Volume(folder, folder.toString(), /* writable= */ true, /* required= */ true);
+    }
   }
 
   /// The image, or empty for a step that uses the worker's system programs.

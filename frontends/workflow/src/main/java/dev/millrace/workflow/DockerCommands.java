@@ -24,7 +24,8 @@ import java.util.regex.Pattern;
 /// calls under `millrace workflow`. The engine actually runs a stand-in script, which forwards each
 /// invocation here as a [StandInCall]. `run` starts a job on the cluster (a *step*), and commands
 /// such as `ps`, `stop` and `inspect` act on those jobs. Thread-safe.
-final class DockerCommands {
+record DockerCommands(
+    StepRunner steps, Containers containers, ImageStore images, WorkflowFolder folder) {
   /// The release of Docker whose command line this follows.
   private static final String VERSION = "24.0.0";
 
@@ -54,19 +55,6 @@ final class DockerCommands {
   /// format string, and group 2 has the fields.
   private static final Pattern PRINTF =
       Pattern.compile("\\{\\{\\s*printf\\s+\"([^\"]*)\"([\\s\\w.]*)}}");
-
-  private final StepRunner steps;
-  private final Containers containers;
-  private final ImageStore images;
-  private final WorkflowFolder folder;
-
-  DockerCommands(
-      StepRunner steps, Containers containers, ImageStore images, WorkflowFolder folder) {
-    this.steps = steps;
-    this.containers = containers;
-    this.images = images;
-    this.folder = folder;
-  }
 
   /// Runs a call, and returns its exit status.
   int run(StandInCall call) {

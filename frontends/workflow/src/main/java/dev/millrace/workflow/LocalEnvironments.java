@@ -18,13 +18,12 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.MessageDigest;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Stores the conda environments and Python installations of this PC that steps need. Thread-safe.
 ///
@@ -41,7 +40,9 @@ final class LocalEnvironments {
 
   private final EnvironmentStore store;
   private final Feedback feedback;
-  private final Map<Path, Archive> archives = new HashMap<>();
+
+  /// The stored copy of each folder. The steps that need one wait for a single upload.
+  private final Map<Path, ObjectRef> archives = new ConcurrentHashMap<>();
 
   LocalEnvironments(EnvironmentStore store, Feedback feedback) {
     this.store = store;
@@ -53,38 +54,21 @@ final class LocalEnvironments {
   /// @param path where the step expects the folder
   /// @param real the same folder without symbolic links. It must not contain the workflow's folder
   Step.Environment mount(Path path, Path real) {
-    Archive archive;
-    synchronized (this) {
-      archive = archives.computeIfAbsent(real, Archive::new);
-    }
-    return new Step.Environment(path.toString(), archive.get());
+    return new Step.Environment(path.toString(), archives.computeIfAbsent(real, this::findOrAdd));
   }
 
-  /// The stored copy of one folder. Steps that need it wait for a single upload.
-  private final class Archive {
-    private final Path folder;
-    private @Nullable ObjectRef stored;
-
-    Archive(Path folder) {
-      this.folder = folder;
-    }
-
-    synchronized ObjectRef get() {
-      if (stored == null) {
-        SortedMap<Path, BasicFileAttributes> files = list(folder);
-        String name = name(folder, files);
-        stored = store.find(name).orElseGet(() -> add(name, files));
-      }
-      return stored;
-    }
-
-    private ObjectRef add(String name, SortedMap<Path, BasicFileAttributes> files) {
-      long bytes = files.values().stream().mapToLong(BasicFileAttributes::size).sum();
-      feedback.notice(
-          "storing %s from this PC as the environment %s (%s)"
-              .formatted(WorkflowFolder.shown(folder), name, ByteUnits.format(bytes)));
-      return store.add(name, folder, List.copyOf(files.keySet()));
-    }
+  private ObjectRef findOrAdd(Path folder) {
+    SortedMap<Path, BasicFileAttributes> files = list(folder);
+    String name = name(folder, files);
+    return store
+        .find(name)
+        .orElseGet(() -> {
+          long bytes = files.values().stream().mapToLong(BasicFileAttributes::size).sum();
+          feedback.notice(
+              "storing %s from this PC as the environment %s (%s)"
+                  .formatted(WorkflowFolder.shown(folder), name, ByteUnits.format(bytes)));
+          return store.add(name, folder, List.copyOf(files.keySet()));
+        });
   }
 
   /// Python creates its bytecode caches as it runs, so they don't count as a change. Nor do the

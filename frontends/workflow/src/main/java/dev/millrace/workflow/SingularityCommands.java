@@ -283,13 +283,10 @@ final class SingularityCommands {
     // Singularity binds the home directory by default. Bind the workflow's folder in its place, or
     // with `--no-home` only the caller's directory.
     if (!contained && !parsed.flag("--no-home")) {
-      request.volumes.add(
-          new Volume(
-              folder.root(), folder.root().toString(), /* writable= */ true, /* required= */ true));
+      request.volumes.add(Volume.inPlace(folder.root()));
       request.volumes.addAll(folder.readOnlyVolumes());
     } else if (!contained && folder.contains(directory)) {
-      request.volumes.add(
-          new Volume(directory, directory.toString(), /* writable= */ true, /* required= */ true));
+      request.volumes.add(Volume.inPlace(directory));
     }
     parsed
         .value("--home")

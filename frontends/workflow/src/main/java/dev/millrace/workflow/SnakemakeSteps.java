@@ -170,9 +170,7 @@ final class SnakemakeSteps {
         request.volumes.add(Volume.readOnly(real, target.toString()));
       }
     });
-    request.volumes.add(
-        new Volume(
-            folder.root(), folder.root().toString(), /* writable= */ true, /* required= */ true));
+    request.volumes.add(Volume.inPlace(folder.root()));
   }
 
   private void addTemporaryFolders(

@@ -16,7 +16,11 @@ import java.util.stream.Stream;
 /// doesn't find `genome.fa.alt` beside `genome.fa` may still succeed, with another result. So the
 /// worker records the failed lookups, and the step saves that report in the task's folder. A worker
 /// without FUSE reports none.
-final class UndeclaredFiles {
+///
+/// @param requested the folders that Nextflow has asked for
+/// @param provided the parts of them that the step gets
+record UndeclaredFiles(
+    WorkflowFolder folder, Path report, List<Path> requested, List<Path> provided) {
   private static final String REPORT = ".command.missed";
 
   /// Runs the command `$2…`, and copies the worker's report to `$1`, except for the temporary files
@@ -33,22 +37,6 @@ final class UndeclaredFiles {
       fi
       exit $status
       """;
-
-  private final WorkflowFolder folder;
-  private final Path report;
-
-  /// The folders that Nextflow has asked for, and the parts of them that the step gets.
-  private final List<Path> requested;
-
-  private final List<Path> provided;
-
-  private UndeclaredFiles(
-      WorkflowFolder folder, Path report, List<Path> requested, List<Path> provided) {
-    this.folder = folder;
-    this.report = report;
-    this.requested = requested;
-    this.provided = provided;
-  }
 
   /// Adds the check to a request that gets only some of the files in the volumes `requested`.
   static void watch(

@@ -57,9 +57,6 @@ public final class WorkflowRun {
   /// What each stand-in does, by its name.
   private final Map<String, ToIntFunction<StandInCall>> tools = new HashMap<>();
 
-  /// The exit status to return after an interrupt, or 0 if there has been none.
-  private volatile int interruptedStatus;
-
   public WorkflowRun(
       WorkflowHost host,
       RunSettings run,
@@ -135,6 +132,9 @@ public final class WorkflowRun {
     private final EngineOutput output;
     private volatile boolean leftEngineBehind;
 
+    /// The exit status to return after an interrupt, or 0 if there has been none.
+    private volatile int interruptedStatus;
+
     private RunningEngine(Process engine, EngineOutput output) {
       this.output = output;
       this.engine = engine;
@@ -185,46 +185,41 @@ public final class WorkflowRun {
       return engine.exitValue() == 0 ? RunState.SUCCEEDED : RunState.FAILED;
     }
 
-    /// Handles Ctrl-C.
+    /// Handles Ctrl-C, which kills the engine after an earlier interrupt.
     public void interrupt() {
-      WorkflowRun.this.interrupt(processes, INTERRUPTED);
+      if (interruptedStatus == 0) {
+        stop(INTERRUPTED);
+      } else {
+        kill();
+      }
     }
 
     /// Handles SIGTERM or SIGHUP.
     public void terminate() {
-      WorkflowRun.this.interrupt(processes, Containers.TERMINATED);
+      stop(Containers.TERMINATED);
     }
 
     /// Kills the engine without letting it save its state.
     public void kill() {
-      WorkflowRun.this.kill(processes);
-    }
-  }
-
-  /// Handles an interrupt by cancelling the steps and asking the engine to exit. The mount is kept
-  /// until the engine has saved its state. Ctrl-C after an earlier interrupt kills the engine.
-  ///
-  /// @param status the exit status for the signal: `INTERRUPTED` for Ctrl-C, or
-  ///   `Containers.TERMINATED` for SIGTERM
-  private void interrupt(EngineProcesses processes, int status) {
-    if (interruptedStatus != 0 && status == INTERRUPTED) {
-      kill(processes);
-      return;
-    }
-    interruptedStatus = status;
-    host.feedback()
-        .notice(
-            "cancelling the running steps, and waiting for the engine to exit: interrupt again to kill it");
-    processes.askEngineToExit(status == INTERRUPTED);
-    stopSteps();
-    if (engines.hangsAfterSignal()) {
+      interruptedStatus = INTERRUPTED;
       processes.killAll();
     }
-  }
 
-  private void kill(EngineProcesses processes) {
-    interruptedStatus = INTERRUPTED;
-    processes.killAll();
+    /// Cancels the steps and asks the engine to exit. The mount is kept until the engine has saved
+    /// its state.
+    ///
+    /// @param status the exit status for the signal
+    private void stop(int status) {
+      interruptedStatus = status;
+      host.feedback()
+          .notice(
+              "cancelling the running steps, and waiting for the engine to exit: interrupt again to kill it");
+      processes.askEngineToExit(status == INTERRUPTED);
+      stopSteps();
+      if (engines.hangsAfterSignal()) {
+        processes.killAll();
+      }
+    }
   }
 
   private List<Container> stopSteps() {
