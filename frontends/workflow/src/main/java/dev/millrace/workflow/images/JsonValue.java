@@ -1,53 +1,25 @@
 package dev.millrace.workflow.images;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.json.JsonMapper;
 
 /// A JSON value in a container image's manifest or configuration. A missing or null value reads as
 /// empty, and a value of the wrong type is rejected as a damaged image.
 ///
 /// @param value a map, list, string, number or boolean
 record JsonValue(@Nullable Object value) {
-  private static final JsonFactory FACTORY = new JsonFactory();
+  /// Like Docker, this accepts repeated keys and null elements, which the API's mapper refuses.
+  private static final JsonMapper MAPPER = JsonMapper.builderWithJackson2Defaults().build();
 
   static JsonValue parse(byte[] json) {
-    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), json)) {
-      return new JsonValue(read(parser, parser.nextToken()));
+    try {
+      return new JsonValue(MAPPER.readValue(json, Object.class));
     } catch (JacksonException _) {
       throw invalid();
     }
-  }
-
-  private static @Nullable Object read(JsonParser parser, @Nullable JsonToken token) {
-    return switch (token) {
-      case START_OBJECT -> {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        for (String name; (name = parser.nextName()) != null; ) {
-          fields.put(name, read(parser, parser.nextToken()));
-        }
-        yield fields;
-      }
-      case START_ARRAY -> {
-        List<@Nullable Object> items = new ArrayList<>();
-        for (JsonToken next; (next = parser.nextToken()) != JsonToken.END_ARRAY; ) {
-          items.add(read(parser, next));
-        }
-        yield items;
-      }
-      case VALUE_STRING -> parser.getString();
-      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> parser.getNumberValue();
-      case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
-      case VALUE_NULL -> null;
-      case null, default -> throw invalid();
-    };
   }
 
   boolean isMissing() {

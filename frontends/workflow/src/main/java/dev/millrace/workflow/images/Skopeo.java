@@ -8,6 +8,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.SearchPath;
 import dev.millrace.base.Text;
 import dev.millrace.base.Waits;
+import dev.millrace.client.operation.RecordJson;
 import dev.millrace.model.image.ImageReference;
 import dev.millrace.workflow.images.ImageImport.Login;
 import dev.millrace.workflow.images.ImageIndex.Image;
@@ -25,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import tools.jackson.core.io.JsonStringEncoder;
 
 /// Downloads one container image from a registry by running the tool skopeo. Not thread-safe.
 ///
@@ -83,16 +83,13 @@ final class Skopeo {
       boolean token = chosen.get().user().equals(DockerLogin.TOKEN_USER);
       byte[] secret =
           (chosen.get().user() + ":" + (token ? "" : chosen.get().password())).getBytes(UTF_8);
-      Files.writeString(
-          file,
-          "{\"auths\": {\"%s\": {\"auth\": \"%s\", \"identitytoken\": \"%s\"}}}"
-              .formatted(
-                  reference.registry(),
-                  Base64.getEncoder().encodeToString(secret),
-                  token
-                      ? new String(
-                          JsonStringEncoder.getInstance().quoteAsCharArray(chosen.get().password()))
-                      : ""));
+      var entry =
+          Map.of(
+              "auth",
+              Base64.getEncoder().encodeToString(secret),
+              "identitytoken",
+              token ? chosen.get().password() : "");
+      Files.write(file, RecordJson.bytes(Map.of("auths", Map.of(reference.registry(), entry))));
       options.add("authfile=" + file);
     }
     // Like Docker, accept plain HTTP from a registry on this machine.
