@@ -125,11 +125,11 @@ final class Flattener {
       tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_STAR);
       addFile(tar, ImageSettings.ENTRY, settings);
       addFile(tar, ImageSettings.CONFIG_ENTRY, config.bytes().toArray());
-      addAll(tar, tree, EntryType.FOLDER);
+      tree.forEach(EntryType.FOLDER, (path, inode) -> addWithoutContent(tar, path, inode));
       copyFiles(tar, tree);
       // Symbolic links come last, so that a program that extracts the archive never writes a file
       // through one.
-      addAll(tar, tree, EntryType.SYMLINK);
+      tree.forEach(EntryType.SYMLINK, (path, inode) -> addWithoutContent(tar, path, inode));
       tar.finish();
     }
   }
@@ -151,34 +151,9 @@ final class Flattener {
     tar.closeArchiveEntry();
   }
 
-  /// Writes all entries of a type that has no content: folders or symbolic links.
-  private static void addAll(TarArchiveOutputStream tar, LayerTree tree, EntryType type)
-      throws IOException {
-    try {
-      forEach(
-          tree,
-          type,
-          (path, inode) -> {
-            try {
-              tar.putArchiveEntry(header(path, inode, 0));
-              tar.closeArchiveEntry();
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-          });
-    } catch (UncheckedIOException e) {
-      throw Objects.requireNonNull(e.getCause());
-    }
-  }
-
-  private static void forEach(LayerTree tree, EntryType type, BiConsumer<String, Inode> action) {
-    tree.forEach(
-        ImageSettings.ROOT,
-        (path, inode) -> {
-          if (inode.type() == type) {
-            action.accept(path, inode);
-          }
-        });
+  private static void addWithoutContent(TarArchiveOutputStream tar, String path, Inode inode) throws IOException {
+    tar.putArchiveEntry(header(path, inode, 0));
+    tar.closeArchiveEntry();
   }
 
   /// The second pass. A layer can only be read sequentially, so this indexes the remaining files by
@@ -186,8 +161,7 @@ final class Flattener {
   /// layer with no remaining files is skipped.
   private void copyFiles(TarArchiveOutputStream tar, LayerTree tree) throws IOException {
     Map<Integer, Map<Integer, Linked>> byLayerAndPosition = new HashMap<>();
-    forEach(
-        tree,
+    tree.forEach(
         EntryType.FILE,
         (path, inode) ->
             byLayerAndPosition
@@ -220,8 +194,7 @@ final class Flattener {
                       /* layer= */ 0,
                       /* position= */ 0);
               for (String path : file.paths().subList(1, file.paths().size())) {
-                tar.putArchiveEntry(header(path, link, 0));
-                tar.closeArchiveEntry();
+                addWithoutContent(tar, path, link);
               }
             }
           });

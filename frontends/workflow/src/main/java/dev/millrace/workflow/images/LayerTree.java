@@ -1,5 +1,6 @@
 package dev.millrace.workflow.images;
 
+import java.io.IOException;
 import dev.millrace.base.tar.TarEntry;
 import dev.millrace.base.tar.TarEntry.EntryType;
 import dev.millrace.model.image.ImageSettings;
@@ -67,6 +68,10 @@ final class LayerTree {
   /// @param position the number of entries before the content in that layer
   record Inode(
       EntryType type, int mode, long modifiedSeconds, String target, int layer, int position) {}
+
+  interface Visitor {
+    void accept(String path, Inode inode) throws IOException;
+  }
 
   private static final class Node {
     Inode inode;
@@ -278,19 +283,21 @@ final class LayerTree {
     }
   }
 
-  /// Visits the root and everything in it, in the order of names, with each folder before its
-  /// contents.
-  void forEach(String rootPath, BiConsumer<String, Inode> visitor) {
-    visit(rootPath, root, visitor);
+  /// Visits the entries of one type, with their paths in the stored archive. They come in the order
+  /// of names, with each folder before its contents.
+  void forEach(EntryType type, Visitor visitor) throws IOException {
+    visit(ImageSettings.ROOT, root, type, visitor);
   }
 
-  private static void visit(String path, Node node, BiConsumer<String, Inode> visitor) {
-    visitor.accept(path, node.inode);
-    node.children.forEach((name, child) -> {
+  private static void visit(String path, Node node, EntryType type, Visitor visitor) throws IOException {
+    if (node.inode.type() == type) {
+      visitor.accept(path, node.inode);
+    }
+    for (Map.Entry<String, Node> child : node.children.entrySet()) {
       // Leave out AUFS's bookkeeping files, which are in the tree only as targets of hard links.
-      if (!name.startsWith(WHITEOUT)) {
-        visit(path + "/" + name, child, visitor);
+      if (!child.getKey().startsWith(WHITEOUT)) {
+        visit(path + "/" + child.getKey(), child.getValue(), type, visitor);
       }
-    });
+    }
   }
 }
