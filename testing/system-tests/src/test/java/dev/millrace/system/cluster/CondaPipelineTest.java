@@ -443,6 +443,12 @@ final class CondaPipelineTest {
             .formatted(run));
 
     assertThat(inFolder("linked", "cat out")).isEqualTo("A\nunset sandbox\n");
+
+    // Each run of a runner has a new folder, and must find the environment under the shared prefix.
+    sh("$MILLRACE cp -r anna/linked/ anna/linked-again/");
+    assertThat(sh(run.replace("anna/linked", "anna/linked-again") + " 2>&1"))
+        .contains("1 step ran on the cluster")
+        .doesNotContain("Creating conda environment", "from this PC as the environment");
   }
 
   @Test
