@@ -452,11 +452,9 @@ final class Checks {
           writes.write(trial);
 
           AbstractRulesTest.settle(trial.node(), name);
-          // Rules leave out hidden files, such as a runner's receipts.
+          // Rules leave out hidden files, such as a runner's receipts and manifests.
           List<String> visible =
-              trial.keys(OUTPUT_FOLDER).stream()
-                  .filter(key -> !key.contains("/.started/"))
-                  .toList();
+              trial.keys(OUTPUT_FOLDER).stream().filter(key -> !key.contains("/.")).toList();
           assertThat(trial.keys("sums/")).isNotEmpty().hasSameSizeAs(visible);
         });
   }

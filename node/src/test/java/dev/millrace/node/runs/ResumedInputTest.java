@@ -10,6 +10,7 @@ import dev.millrace.client.operation.RunnerOperations;
 import dev.millrace.client.operation.WorkflowOperations;
 import dev.millrace.client.operation.WorkflowOperations.Cleanup;
 import dev.millrace.client.operation.WorkflowOperations.CleanupScope;
+import dev.millrace.client.operation.WorkflowOperations.ResultFilter;
 import dev.millrace.client.operation.WorkflowOperations.RunId;
 import dev.millrace.client.operation.WorkflowReportOperations;
 import dev.millrace.client.operation.WorkflowReportOperations.Change;
@@ -231,19 +232,39 @@ final class ResumedInputTest {
   @EnumSource(names = {"ENABLED", "OFF"})
   void theInputIsCopiedAgainAfterFreeingUpSpace(Versioning versioning) {
     deliver(versioning);
-    failAfter(() -> {
-      write("input/a.fq.idx", "index");
-      reportAllFiles();
-    });
-    String id = lab.runs().getLast().id();
-    var plan = lab.node.call(WorkflowOperations.PLAN_CLEANUP, new CleanupScope(id, false, false));
-    lab.node.call(WorkflowOperations.CLEAN, new Cleanup(id, false, plan.token()));
+    failAfter(this::reportAllFiles);
+    freeUpSpace();
     assertThat(lab.input()).isEmpty();
 
     resume();
 
     assertThat(lab.states()).containsExactly(FAILED, SUCCEEDED);
     assertThat(lab.input()).containsExactly("a.fq", "done", "lane/b.fq");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ENABLED", "OFF"})
+  void whatThePipelineWroteBesideItsInputIsAResultAndSurvivesFreeingUpSpace(Versioning versioning) {
+    deliver(versioning);
+    failAfter(() -> {
+      write("input/a_fastqc.html", "report");
+      write("input/lane/b.fq", "trimmed");
+      reportAllFiles();
+    });
+    var all = new ResultFilter(lab.runs().getLast().id(), 0, 0);
+    assertThat(lab.node.call(WorkflowOperations.LIST_RESULTS, all).files())
+        .map(it -> it.key().value())
+        .containsExactly(inRun("input/a_fastqc.html"), inRun("input/lane/b.fq"));
+
+    freeUpSpace();
+
+    assertThat(lab.input()).containsExactly("a_fastqc.html", "lane/b.fq");
+  }
+
+  private void freeUpSpace() {
+    String id = lab.runs().getLast().id();
+    var plan = lab.node.call(WorkflowOperations.PLAN_CLEANUP, new CleanupScope(id, false, false));
+    lab.node.call(WorkflowOperations.CLEAN, new Cleanup(id, false, plan.token()));
   }
 
   /// Reports the files in the run's folder as the run's own, as its journal does.

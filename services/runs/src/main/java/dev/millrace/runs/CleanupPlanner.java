@@ -134,7 +134,8 @@ final class CleanupPlanner {
     folder
         .histories()
         .forEach(history -> {
-          if (folder.isIntermediate(history.key().value())) {
+          if (folder.isIntermediate(history.key().value())
+              && !folder.isBesideInput(history.newest())) {
             addWorkFile(history);
           } else {
             addTemporaryOutputs(history);
@@ -163,9 +164,7 @@ final class CleanupPlanner {
     List<Optional<StoredRun>> authors =
         history.entries().stream()
             .filter(it -> !it.deleteMarker())
-            .map(folder.authorship()::of)
-            .map(author ->
-                author.filter(run -> folder.isIntermediateFor(run, history.key().value())))
+            .map(it -> folder.authorship().of(it).filter(run -> folder.isIntermediateFor(run, it)))
             .toList();
     return authors.contains(Optional.empty()) || isLocked(history.entries())
         ? List.of()

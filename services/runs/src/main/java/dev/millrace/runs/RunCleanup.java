@@ -93,7 +93,7 @@ record RunCleanup(RunService.Parts parts, RunDirectory directory) {
   private CleanupPlanner planner(StoredRun run, boolean allRuns, boolean estimate) {
     return new CleanupPlanner(
         parts,
-        RunFolder.read(directory, run.folder()),
+        RunFolder.read(directory, parts.engine().files(), run.folder()),
         it -> allRuns || it.id().equals(run.id()),
         estimate);
   }

@@ -4,9 +4,12 @@ import static java.util.stream.Collectors.collectingAndThen;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import dev.millrace.client.Files;
+import dev.millrace.client.inbox.CopyManifest;
 import dev.millrace.client.operation.WorkflowOperations.WorkFolder;
 import dev.millrace.model.KeyHistory;
 import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.records.UncheckedVersionLookup;
 import java.util.List;
@@ -18,15 +21,18 @@ import java.util.stream.Stream;
 /// page by page on each use, because there can be millions. Not thread-safe.
 ///
 /// @param runs all recorded runs in exactly this folder
+/// @param inputCopies present if a runner has started any of them
 record RunFolder(
     KeyScope scope,
     List<StoredRun> runs,
     List<WorkFolder> workFolders,
     Map<String, List<WorkFolder>> workFoldersByAccount,
     UncheckedVersionLookup versions,
-    Authorship authorship) {
+    Authorship authorship,
+    Optional<CopyManifest> inputCopies) {
 
-  static RunFolder read(RunDirectory directory, KeyScope scope) {
+  /// @param files has no permission checks
+  static RunFolder read(RunDirectory directory, Files files, KeyScope scope) {
     List<StoredRun> runs = directory.runs().all().filter(it -> it.folder().equals(scope)).toList();
     List<WorkFolder> workFolders = workFoldersOf(runs);
     Map<String, List<WorkFolder>> byAccount =
@@ -38,7 +44,12 @@ record RunFolder(
     var authorship =
         new Authorship(
             directory, runs, versions.list(scope, /* allVersions= */ true, Optional.empty()));
-    return new RunFolder(scope, runs, workFolders, byAccount, versions, authorship);
+    Optional<CopyManifest> inputCopies =
+        runs.stream()
+            .flatMap(it -> it.submission().stream())
+            .findAny()
+            .map(_ -> CopyManifest.read(files, scope));
+    return new RunFolder(scope, runs, workFolders, byAccount, versions, authorship, inputCopies);
   }
 
   private static List<WorkFolder> workFoldersOf(List<StoredRun> runs) {
@@ -57,9 +68,15 @@ record RunFolder(
 
   /// Whether a file that `author` created is in a work folder of the same account's runs. One
   /// person's `--work-dir` must not turn a colleague's results into intermediate files.
-  boolean isIntermediateFor(StoredRun author, String key) {
-    return isIntermediate(
-        scope, workFoldersByAccount.getOrDefault(author.account(), List.of()), key);
+  boolean isIntermediateFor(StoredRun author, Listed file) {
+    List<WorkFolder> folders = workFoldersByAccount.getOrDefault(author.account(), List.of());
+    return isIntermediate(scope, folders, file.key().value()) && !isBesideInput(file);
+  }
+
+  /// Whether a version is in a runner's `input/` without being a copy. Tools such as FastQC write
+  /// their results there.
+  boolean isBesideInput(Listed file) {
+    return !file.deleteMarker() && inputCopies.filter(it -> it.isForeign(file)).isPresent();
   }
 
   static boolean isIntermediate(KeyScope scope, List<WorkFolder> folders, String key) {

@@ -31,14 +31,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Lists the files that a run has produced, and finds the run that produced a file. Thread-safe.
-record RunResults(RunDirectory directory) {
+record RunResults(RunService.Parts parts, RunDirectory directory) {
   private static final Pattern REPORT = Pattern.compile("(?is).*\\.(html?|pdf)");
   private static final int MAX_PATHS = 100;
 
   Results list(Caller caller, ResultFilter filter) {
     StoredRun run = directory.require(caller, filter.id());
     int size = RunService.pageSize(filter.from(), filter.limit());
-    RunFolder folder = RunFolder.read(directory, run.folder());
+    RunFolder folder = RunFolder.read(directory, parts.engine().files(), run.folder());
     var summary = new Summary(folder, size);
     results(caller, folder, run).forEach(summary::add);
     int skipped = filter.from() - summary.reports.size();
@@ -75,8 +75,7 @@ record RunResults(RunDirectory directory) {
       boolean replaced = !entry.equals(history.newest());
       if (author.filter(it -> it.startedMillis() <= run.startedMillis()).isPresent()) {
         return author
-            .filter(
-                it -> !entry.deleteMarker() && !folder.isIntermediateFor(it, entry.key().value()))
+            .filter(it -> !entry.deleteMarker() && !folder.isIntermediateFor(it, entry))
             .map(it -> result(entry, !it.id().equals(run.id()), replaced));
       }
       // Someone else's change before the run ended hides the older versions.

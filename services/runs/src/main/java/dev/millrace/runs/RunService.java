@@ -93,7 +93,7 @@ public final class RunService {
     handlers.add(WorkflowOperations.LIST_STEPS, this::listSteps);
     handlers.add(WorkflowOperations.READ_LOG, this::readLog);
 
-    var results = new RunResults(directory);
+    var results = new RunResults(parts, directory);
     handlers.add(WorkflowOperations.LIST_RESULTS, results::list);
     handlers.add(WorkflowOperations.GET_ORIGIN, results::origin);
 
@@ -127,7 +127,8 @@ public final class RunService {
 
   private ReplacedLinks replaceLinks(Caller caller, StoredRun run, Optional<String> after) {
     parts.guard().require(caller, Right.READ, run.folder().bucket(), run.folder().path());
-    return new PublishedLinks(parts, caller, RunFolder.read(directory, run.folder()))
+    return new PublishedLinks(
+            parts, caller, RunFolder.read(directory, parts.engine().files(), run.folder()))
         .replace(run, after);
   }
 

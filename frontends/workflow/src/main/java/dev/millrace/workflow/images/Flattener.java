@@ -16,7 +16,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.attribute.FileTime;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
@@ -27,7 +26,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
@@ -151,7 +149,8 @@ final class Flattener {
     tar.closeArchiveEntry();
   }
 
-  private static void addWithoutContent(TarArchiveOutputStream tar, String path, Inode inode) throws IOException {
+  private static void addWithoutContent(TarArchiveOutputStream tar, String path, Inode inode)
+      throws IOException {
     tar.putArchiveEntry(header(path, inode, 0));
     tar.closeArchiveEntry();
   }

@@ -1,9 +1,9 @@
 package dev.millrace.workflow.images;
 
-import java.io.IOException;
 import dev.millrace.base.tar.TarEntry;
 import dev.millrace.base.tar.TarEntry.EntryType;
 import dev.millrace.model.image.ImageSettings;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The file tree that results from applying a container image's layers in order. It holds only
@@ -289,7 +288,8 @@ final class LayerTree {
     visit(ImageSettings.ROOT, root, type, visitor);
   }
 
-  private static void visit(String path, Node node, EntryType type, Visitor visitor) throws IOException {
+  private static void visit(String path, Node node, EntryType type, Visitor visitor)
+      throws IOException {
     if (node.inode.type() == type) {
       visitor.accept(path, node.inode);
     }

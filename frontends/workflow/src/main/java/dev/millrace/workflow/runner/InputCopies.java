@@ -1,22 +1,16 @@
 package dev.millrace.workflow.runner;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static dev.millrace.client.inbox.CopyManifest.entry;
 
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Files;
+import dev.millrace.client.inbox.CopyManifest;
 import dev.millrace.client.inbox.InputFiles;
-import dev.millrace.model.ByteRange;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
-import dev.millrace.model.ObjectKey;
-import dev.millrace.model.ObjectRef;
-import dev.millrace.model.Sha256;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,9 +22,9 @@ import java.util.stream.Stream;
 /// Keeps a run's `input/` equal to its source folder, without touching a file that anyone else has
 /// written there.
 ///
-/// Before it copies a file, the runner enters a hash of the file's path and ETag into a *manifest*
-/// in the run's folder. It deletes or replaces only files that match such an entry. Any other file
-/// is *foreign*: an index that the pipeline has built, or a copy that it has changed or renamed.
+/// Before it copies a file, the runner enters it into the [CopyManifest], and it deletes or
+/// replaces only files that match an entry. Any other file is *foreign*: an index that the pipeline
+/// has built, or a copy that it has changed or renamed.
 ///
 /// Nobody knows what a foreign file was made from, so it is trusted only beside the very copies
 /// that the earlier attempt had. For example, suppose that the pipeline wrote `a.trimmed.fq`, and
@@ -39,15 +33,6 @@ import java.util.stream.Stream;
 ///
 /// @param run the folder in which the engine starts
 record InputCopies(Files files, KeyScope run) {
-  /// The manifest is outside `input/`, so that it survives a cleanup. It has [#HEADER] and then one
-  /// hash per line, and holds no names, because it outlives an erasure of the input.
-  private static final String MANIFEST = ".input-copies";
-
-  private static final String HEADER = "millrace input copies 1";
-
-  /// Leaves room for the entries of several interrupted updates.
-  private static final long MAX_MANIFEST_BYTES = 500L * InputFiles.MAX_FILES;
-
   /// Brings the copies up to date, and can be repeated after a crash. It leaves the unchanged ones
   /// alone, because an engine repeats the steps whose inputs have a new modification time. Fails
   /// with PRECONDITION_FAILED, having changed nothing, if there is a foreign file that can't be
@@ -55,8 +40,9 @@ record InputCopies(Files files, KeyScope run) {
   ///
   /// @param heartbeat is called regularly, and may throw to stop the update
   void update(InputFiles input, Runnable heartbeat) {
-    var target = new KeyScope(run.bucket(), run.path() + RunInput.FOLDER.path());
-    Set<String> recorded = readManifest();
+    CopyManifest manifest = CopyManifest.read(files, run);
+    KeyScope target = manifest.folder();
+    Set<String> recorded = manifest.entries();
     Set<String> wanted =
         input.files().stream().map(it -> entry(input.folder(), it)).collect(Collectors.toSet());
     Set<String> missing = new HashSet<>(wanted);
@@ -83,7 +69,7 @@ record InputCopies(Files files, KeyScope run) {
     }
     Set<String> both = new HashSet<>(recorded);
     both.addAll(wanted);
-    writeManifest(both);
+    new CopyManifest(run, both).write(files);
     // A copy that replaces a file gets the present time, so the engine notices the change. After a
     // deletion in a bucket without versions, it wouldn't.
     Set<String> paths = input.files().stream().map(input::pathOf).collect(Collectors.toSet());
@@ -96,7 +82,7 @@ record InputCopies(Files files, KeyScope run) {
         .filter(it -> missing.contains(entry(input.folder(), it)))
         .copyTo(files, target, heartbeat);
     if (!both.equals(wanted)) {
-      writeManifest(wanted);
+      new CopyManifest(run, wanted).write(files);
     }
   }
 
@@ -109,31 +95,5 @@ record InputCopies(Files files, KeyScope run) {
 
   private static String pathIn(KeyScope folder, Listed file) {
     return file.key().value().substring(folder.path().length());
-  }
-
-  private static String entry(KeyScope folder, Listed file) {
-    return Sha256.of((pathIn(folder, file) + "\0" + file.etag()).getBytes(UTF_8)).toString();
-  }
-
-  /// A manifest that is missing or unreadable proves nothing, and so counts as empty.
-  private Set<String> readManifest() {
-    var text = new ByteArrayOutputStream();
-    Failures.emptyOn(
-            ErrorCode.NO_SUCH_KEY, () -> files.stat(ObjectRef.current(run.bucket(), manifest())))
-        .filter(file -> file.sizeBytes() <= MAX_MANIFEST_BYTES)
-        .ifPresent(file -> files.get(file.ref(), ByteRange.whole(), text));
-    Set<String> lines = text.toString(UTF_8).lines().collect(Collectors.toCollection(HashSet::new));
-    return lines.remove(HEADER) ? lines : Set.of();
-  }
-
-  private void writeManifest(Set<String> entries) {
-    String text = HEADER + "\n" + String.join("\n", entries) + "\n";
-    files.put(
-        Files.PutRequest.of(run.bucket(), manifest()),
-        new ByteArrayInputStream(text.getBytes(UTF_8)));
-  }
-
-  private ObjectKey manifest() {
-    return new ObjectKey(run.path() + MANIFEST);
   }
 }

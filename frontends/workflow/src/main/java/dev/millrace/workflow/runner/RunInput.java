@@ -7,6 +7,7 @@ import dev.millrace.base.Text;
 import dev.millrace.base.Waits;
 import dev.millrace.client.Files;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.inbox.CopyManifest;
 import dev.millrace.client.inbox.Inbox;
 import dev.millrace.client.inbox.InputFiles;
 import dev.millrace.client.inbox.Receipts;
@@ -29,8 +30,8 @@ import java.util.stream.Collectors;
 /// engine starts, and [#verify] after it has exited. Not thread-safe.
 public final class RunInput {
   /// Where the engine finds the input. An engine obeys configuration files in the folder in which
-  /// it starts, so the input is in a subfolder. As a work folder, it is deleted by a cleanup.
-  public static final WorkFolder FOLDER = new WorkFolder("input/", Layout.WHOLE);
+  /// it starts, so the input is in a subfolder. As a work folder, its copies go in a cleanup.
+  public static final WorkFolder FOLDER = new WorkFolder(CopyManifest.FOLDER, Layout.WHOLE);
 
   /// A run that was killed is repeated at most this often, because it may be the cause.
   static final int MAX_REPEATS = 2;
