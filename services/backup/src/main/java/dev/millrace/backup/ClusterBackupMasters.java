@@ -1,6 +1,5 @@
 package dev.millrace.backup;
 
-import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.BackupOperations.AddedTarget;
@@ -37,10 +36,14 @@ public final class ClusterBackupMasters implements BackupMaster {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(50);
 
-  private static final Procedure<Bytes, Bytes> ADD = procedure("add-backup-target");
-  private static final Procedure<Bytes, Bytes> SNAPSHOTS = procedure("list-snapshots");
-  private static final Procedure<Bytes, Bytes> FOLDER = procedure("list-snapshot-folder");
-  private static final Procedure<Bytes, Bytes> START = procedure("start-backup-task");
+  private static final Procedure<Addition, AddedTarget> ADD =
+      procedure("add-backup-target", Addition.class, AddedTarget.class);
+  private static final Procedure<OfTarget, SnapshotList> SNAPSHOTS =
+      procedure("list-snapshots", OfTarget.class, SnapshotList.class);
+  private static final Procedure<OfSnapshotFolder, SnapshotFolder> FOLDER =
+      procedure("list-snapshot-folder", OfSnapshotFolder.class, SnapshotFolder.class);
+  private static final Procedure<Assignment, BackupTask> START =
+      procedure("start-backup-task", Assignment.class, BackupTask.class);
 
   private final ClusterView view;
   private final Peers peers;
@@ -50,65 +53,51 @@ public final class ClusterBackupMasters implements BackupMaster {
     this.peers = peers;
   }
 
-  private static Procedure<Bytes, Bytes> procedure(String name) {
-    return new Procedure<>(Service.CATALOG, name, Codec.BYTES, Codec.BYTES);
+  private static <Q extends Record, A extends Record> Procedure<Q, A> procedure(
+      String name, Class<Q> request, Class<A> response) {
+    return new Procedure<>(Service.CATALOG, name, json(request), json(response));
   }
 
   /// Lets other nodes call this master.
   public static Registration serve(BackupMaster master, Procedures procedures) {
     return Registration.of(
-        procedures.serve(
-            ADD,
-            (_, json) ->
-                json(master.add(RecordJson.read(json.toArray(), BackupMaster.Addition.class)))),
-        procedures.serve(
-            SNAPSHOTS,
-            (_, json) -> json(master.snapshots(RecordJson.read(json.toArray(), OfTarget.class)))),
-        procedures.serve(
-            FOLDER,
-            (_, json) ->
-                json(master.folder(RecordJson.read(json.toArray(), OfSnapshotFolder.class)))),
-        procedures.serve(
-            START,
-            (_, json) ->
-                json(
-                    master.start(RecordJson.read(json.toArray(), BackupMaster.Assignment.class)))));
+        procedures.serve(ADD, (_, addition) -> master.add(addition)),
+        procedures.serve(SNAPSHOTS, (_, target) -> master.snapshots(target)),
+        procedures.serve(FOLDER, (_, folder) -> master.folder(folder)),
+        procedures.serve(START, (_, assignment) -> master.start(assignment)));
   }
 
-  private static Bytes json(Record value) {
-    return Bytes.copyOf(RecordJson.bytes(value));
+  private static <T extends Record> Codec<T> json(Class<T> type) {
+    return new Codec<>(RecordJson::bytes, bytes -> RecordJson.read(bytes, type));
   }
 
   /// Adds a target. Only this node may create it if it doesn't exist yet, because its address may
   /// refer to a folder on this machine.
   @Override
-  public AddedTarget add(BackupMaster.Addition addition) {
+  public AddedTarget add(Addition addition) {
     return callFirstReachable(
-        ADD,
-        node -> new BackupMaster.Addition(addition.request(), node.equals(view.self())),
-        AddedTarget.class);
+        ADD, node -> new Addition(addition.request(), node.equals(view.self())));
   }
 
   @Override
   public SnapshotList snapshots(OfTarget target) {
-    return callFirstReachable(SNAPSHOTS, _ -> target, SnapshotList.class);
+    return callFirstReachable(SNAPSHOTS, _ -> target);
   }
 
   @Override
   public SnapshotFolder folder(OfSnapshotFolder request) {
-    return callFirstReachable(FOLDER, _ -> request, SnapshotFolder.class);
+    return callFirstReachable(FOLDER, _ -> request);
   }
 
   @Override
-  public BackupTask start(BackupMaster.Assignment assignment) {
-    return callFirstReachable(START, _ -> assignment, BackupTask.class);
+  public BackupTask start(Assignment assignment) {
+    return callFirstReachable(START, _ -> assignment);
   }
 
   /// Calls the masters until one succeeds: this node first, then the masters that are responding
   /// (`OPEN`), and then the rest. It moves on if a master is unavailable, or can't reach the target
   /// (`NO_SUCH_FILE`). If all fail, a `NO_SUCH_FILE` error is reported in preference to others.
-  private <A> A callFirstReachable(
-      Procedure<Bytes, Bytes> procedure, Function<NodeId, Record> request, Class<A> response) {
+  private <Q, A> A callFirstReachable(Procedure<Q, A> procedure, Function<NodeId, Q> request) {
     List<MillraceException> failures = new ArrayList<>();
     for (Member master :
         view.map().with(Role.MASTER).stream()
@@ -117,9 +106,7 @@ public final class ClusterBackupMasters implements BackupMaster {
                     .thenComparing(it -> it.liveness() != Liveness.OPEN))
             .toList()) {
       try {
-        return RecordJson.read(
-            peers.call(master.id(), procedure, json(request.apply(master.id())), TIMEOUT).toArray(),
-            response);
+        return peers.call(master.id(), procedure, request.apply(master.id()), TIMEOUT);
       } catch (MillraceException e) {
         if (e.code() != ErrorCode.NO_SUCH_FILE && e.code().kind() != ErrorCode.Kind.RETRYABLE) {
           throw e;

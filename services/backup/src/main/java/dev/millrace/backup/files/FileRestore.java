@@ -184,27 +184,22 @@ public final class FileRestore {
   /// @param erased matches the versions that had been erased when the restore began
   private void scan(Bucket saved, KeyScope scope, Predicate<StoredVersion> erased) {
     long before = selectedFiles;
-    try {
-      // The scan stops at the first key outside the scope, such as `a.txt2` after the file `a.txt`.
-      files.scan(
-          saved,
-          /* prefix= */ scope.path(),
-          /* from= */ scope.path(),
-          history -> {
-            boolean selected = scope.covers(KeyScope.of(saved.name(), history.getFirst().key()));
-            if (selected) {
-              visit(history, erased);
-            }
-            return selected;
-          });
-    } catch (MillraceException e) {
-      if (e.code() != ErrorCode.CORRUPT_DATA) {
-        throw e;
-      }
-      tally.fail(String.valueOf(e.getMessage()));
-      return;
-    }
-    if (selectedFiles == before) {
+    // The scan stops at the first key outside the scope, such as `a.txt2` after the file `a.txt`.
+    Optional<String> damage =
+        files.scanReadable(
+            saved,
+            /* prefix= */ scope.path(),
+            /* from= */ scope.path(),
+            history -> {
+              boolean selected = scope.covers(KeyScope.of(saved.name(), history.getFirst().key()));
+              if (selected) {
+                visit(history, erased);
+              }
+              return selected;
+            });
+    if (damage.isPresent()) {
+      tally.fail(damage.get());
+    } else if (selectedFiles == before) {
       tally.fail(
           "%s: not in snapshot %s, or erased since: check the name (a folder ends with /), or choose another snapshot"
               .formatted(Text.printable(scope.toString()), files.id()));

@@ -1,7 +1,6 @@
 package dev.millrace.backup.files;
 
 import dev.millrace.backup.restore.SnapshotFiles;
-import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.SnapshotFileOperations.OfSnapshotFolder;
@@ -113,14 +112,9 @@ public final class FolderListing {
     String from = previous;
     do {
       skippedRows = 0;
-      try {
-        files.scan(bucket, prefix, prefix + from, history -> visit(history, prefix));
-      } catch (MillraceException e) {
-        if (e.code() != ErrorCode.CORRUPT_DATA) {
-          throw e;
-        }
-        failures.add(String.valueOf(e.getMessage()));
-      }
+      files
+          .scanReadable(bucket, prefix, prefix + from, history -> visit(history, prefix))
+          .ifPresent(failures::add);
       // Turn `docs/` into `docs0`. Since `0` sorts directly after `/`, that skips all of `docs/`.
       from = previous.replaceFirst("/\\z", "0");
     } while (isInLargeSubfolder());

@@ -1,8 +1,6 @@
 package dev.millrace.backup.files;
 
 import dev.millrace.backup.restore.SnapshotFiles;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.SnapshotFileOperations.OfSnapshotFolder;
 import dev.millrace.client.operation.SnapshotFileOperations.SnapshotEntry;
 import dev.millrace.client.operation.SnapshotFileOperations.SnapshotFolder;
@@ -80,14 +78,9 @@ final class SnapshotSearch {
   }
 
   private void scan(Bucket bucket, String from) {
-    try {
-      files.scan(bucket, scope.map(KeyScope::path).orElse(""), from, this::visit);
-    } catch (MillraceException e) {
-      if (e.code() != ErrorCode.CORRUPT_DATA) {
-        throw e;
-      }
-      failures.add(String.valueOf(e.getMessage()));
-    }
+    files
+        .scanReadable(bucket, scope.map(KeyScope::path).orElse(""), from, this::visit)
+        .ifPresent(failures::add);
   }
 
   /// Adds the matches for one key, and returns whether the scan should continue. A key is skipped

@@ -165,6 +165,20 @@ public final class SnapshotFiles implements AutoCloseable {
     gaps.requireNoGaps(bucket, prefix, firstUnreadableFile());
   }
 
+  /// Like [#scan], but returns the message of a CORRUPT_DATA failure instead of throwing it.
+  public Optional<String> scanReadable(
+      Bucket bucket, String prefix, String from, Predicate<List<ObjectVersion>> visitor) {
+    try {
+      scan(bucket, prefix, from, visitor);
+      return Optional.empty();
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.CORRUPT_DATA) {
+        throw e;
+      }
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
   private Optional<String> firstUnreadableFile() {
     return index.repository().firstUnreadable();
   }
