@@ -4,10 +4,8 @@ import dev.millrace.base.IdSource;
 import dev.millrace.base.Limits;
 import dev.millrace.client.Millrace;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
-import dev.millrace.model.catalog.Page;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -37,16 +35,13 @@ public record ImportRun(
 
   /// The versions that Millrace has under a prefix.
   Stream<Listed> listTargetVersions(BucketName bucket, String prefix) {
-    return Page.<Listed>stream(last -> {
-      // This reports no progress, but gives the listener a chance to stop the import.
-      listener.received(0);
-      var after =
-          last.map(it -> new ListRequest.Cursor(it.key().value(), Optional.of(it.version())));
-      ListPage page =
-          target
-              .files()
-              .list(new ListRequest(bucket, prefix, "", true, after, Limits.PAGE_ENTRIES));
-      return new Page<>(page.entries(), page.next().isEmpty());
-    });
+    var first = new ListRequest(bucket, prefix, "", true, Optional.empty(), Limits.PAGE_ENTRIES);
+    return first
+        .pages(request -> {
+          // This reports no progress, but gives the listener a chance to stop the import.
+          listener.received(0);
+          return target.files().list(request);
+        })
+        .flatMap(page -> page.entries().stream());
   }
 }

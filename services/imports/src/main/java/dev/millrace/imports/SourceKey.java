@@ -2,9 +2,6 @@ package dev.millrace.imports;
 
 import dev.millrace.base.ExternalSort;
 import dev.millrace.s3client.ListedVersion;
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Objects;
@@ -14,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// The versions and delete markers of one key on the S3 server that is being imported. Long
 /// histories are kept in temporary files. Not thread-safe.
 final class SourceKey implements AutoCloseable {
-  private record Numbered(long number, ListedVersion version) {}
+  record Numbered(long number, ListedVersion version) {}
 
   private final String key;
 
@@ -30,36 +27,9 @@ final class SourceKey implements AutoCloseable {
     this.listed = newSort();
   }
 
-  private ExternalSort<Numbered> newSort() {
+  private static ExternalSort<Numbered> newSort() {
     return new ExternalSort<>(
-        Comparator.comparingLong(Numbered::number),
-        new ExternalSort.Codec<Numbered>() {
-          @Override
-          public void write(Numbered item, DataOutput out) throws IOException {
-            ListedVersion version = item.version();
-            out.writeLong(item.number());
-            out.writeUTF(version.id());
-            out.writeBoolean(version.deleteMarker());
-            out.writeBoolean(version.latest());
-            out.writeLong(version.sizeBytes());
-            out.writeUTF(version.etag());
-            out.writeLong(version.modifiedMillis());
-          }
-
-          @Override
-          public Numbered read(DataInput in) throws IOException {
-            return new Numbered(
-                in.readLong(),
-                new ListedVersion(
-                    key,
-                    in.readUTF(),
-                    in.readBoolean(),
-                    in.readBoolean(),
-                    in.readLong(),
-                    in.readUTF(),
-                    in.readLong()));
-          }
-        });
+        Comparator.comparingLong(Numbered::number), new JsonCodec<>(Numbered.class));
   }
 
   String key() {
