@@ -13,6 +13,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.monitoring.alerts.AlertDestinations;
 import dev.millrace.monitoring.alerts.StoredAlertSettings;
 import dev.millrace.net.duty.DutyRun;
+import dev.millrace.records.Handlers;
 import dev.millrace.records.audit.Audit;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,32 +48,27 @@ final class AlertChannels {
   /// @param beforeEachOperation lets a standalone node first copy its settings into the catalog
   static void addTo(
       FrontendService service, StoredAlertSettings stored, Runnable beforeEachOperation) {
-    service
-        .handlers()
-        .add(
-            AlertOperations.GET_SETTINGS,
-            (_, _) -> {
-              beforeEachOperation.run();
-              return stored.describe();
-            });
-    service
-        .handlers()
-        .add(
-            AlertOperations.CHANGE_SETTINGS,
-            (caller, change) -> {
-              beforeEachOperation.run();
-              stored.change(caller, change, AlertChannels::channels, service.audit());
-              return stored.describe();
-            });
-    service
-        .handlers()
-        .add(
-            AlertOperations.RESET_SETTINGS,
-            (caller, _) -> {
-              beforeEachOperation.run();
-              stored.reset(caller, service.audit());
-              return stored.describe();
-            });
+    Handlers handlers = service.handlers();
+    handlers.add(
+        AlertOperations.GET_SETTINGS,
+        (_, _) -> {
+          beforeEachOperation.run();
+          return stored.describe();
+        });
+    handlers.add(
+        AlertOperations.CHANGE_SETTINGS,
+        (caller, change) -> {
+          beforeEachOperation.run();
+          stored.change(caller, change, AlertChannels::channels, service.audit());
+          return stored.describe();
+        });
+    handlers.add(
+        AlertOperations.RESET_SETTINGS,
+        (caller, _) -> {
+          beforeEachOperation.run();
+          stored.reset(caller, service.audit());
+          return stored.describe();
+        });
   }
 
   /// Returns the channels to use now. If the catalog can't be read, which may be the very problem

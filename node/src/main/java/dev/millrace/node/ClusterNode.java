@@ -38,6 +38,7 @@ import dev.millrace.net.member.NodeStatusSources;
 import dev.millrace.node.cluster.BalancerClient;
 import dev.millrace.node.cluster.GatewayMillrace;
 import dev.millrace.node.cluster.Listeners;
+import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
 import dev.millrace.rights.guard.ClientFiles;
 import dev.millrace.wire.access.TransferCalls;
@@ -248,30 +249,22 @@ final class ClusterNode implements AutoCloseable {
                 new PopularReads(files, keys.content(), storage.nodes(), network.peers()),
                 new ClusterBackupMasters(membership(), network.peers()),
                 true));
-    service
-        .handlers()
-        .add(
-            EventOperations.TEST_ALERTS,
-            (_, _) -> AlertProbe.testOnAllMasters(membership(), network.peers()));
+    Handlers handlers = service.handlers();
+    handlers.add(
+        EventOperations.TEST_ALERTS,
+        (_, _) -> AlertProbe.testOnAllMasters(membership(), network.peers()));
     AlertChannels.addTo(
         service, new StoredAlertSettings(new Records(keys.catalog()), keys.masterKeys()), () -> {});
     var members = new ClusterDuties(membership(), network.peers());
-    service
-        .handlers()
-        .add(DutyOperations.LIST_DUTIES, (_, _) -> DutyListing.of(members.askAll(), true));
+    handlers.add(DutyOperations.LIST_DUTIES, (_, _) -> DutyListing.of(members.askAll(), true));
     ResourceListing.addTo(
-        service.handlers(),
-        cluster::admin,
-        new ClusterResources(membership(), network.peers())::askAll);
+        handlers, cluster::admin, new ClusterResources(membership(), network.peers())::askAll);
     GatewayListing.addTo(
-        service.handlers(),
-        service.volunteers().records(),
-        () -> membership().map().with(Role.GATEWAY));
+        handlers, service.volunteers().records(), () -> membership().map().with(Role.GATEWAY));
     var disabledSwitch = new NetworkSwitch(context.home().folder(), false, List::of);
     new NetworkAccessHandlers(disabledSwitch, () -> Optional.ofNullable(api), publicUrl)
         .addTo(service);
-    BandwidthOperations.addTo(
-        service.handlers(), new BandwidthMeter(network.peers(), Clock.system()));
+    BandwidthOperations.addTo(handlers, new BandwidthMeter(network.peers(), Clock.system()));
     var volunteers =
         gateway.add(assembly.newVolunteerEndpoint(service, workers.proxyWorkers(context.clock())));
     Listeners listeners = context.listeners();

@@ -43,6 +43,7 @@ import dev.millrace.net.Registration;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.duty.Duties;
+import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
 import dev.millrace.recovery.CatalogCopier;
 import dev.millrace.rights.guard.LocalCommandAccess;
@@ -317,24 +318,21 @@ public final class EmbeddedNode implements Millrace {
                   backups.master(),
                   /* inCluster= */ false));
       service.setS3Endpoint(config.s3Url());
-      service
-          .handlers()
-          .add(
-              EventOperations.TEST_ALERTS,
-              (_, _) -> AlertProbe.testLocally(home().node(), alertChannels()));
+      Handlers handlers = service.handlers();
+      handlers.add(
+          EventOperations.TEST_ALERTS,
+          (_, _) -> AlertProbe.testLocally(home().node(), alertChannels()));
       AlertChannels.addTo(service, alertSettings(), this::alertChannels);
-      service
-          .handlers()
-          .add(
-              DutyOperations.LIST_DUTIES, (_, _) -> DutyListing.of(health.duties(), dutiesStarted));
+      handlers.add(
+          DutyOperations.LIST_DUTIES, (_, _) -> DutyListing.of(health.duties(), dutiesStarted));
       ResourceListing.addTo(
-          service.handlers(),
+          handlers,
           this::admin,
           seconds ->
               List.of(sampler.report(seconds).of(home.node(), admin.nodes().getFirst().host())));
-      GatewayListing.addTo(service.handlers(), service.volunteers().records(), List::of);
+      GatewayListing.addTo(handlers, service.volunteers().records(), List::of);
       new NetworkAccessHandlers(network, () -> api, this::publicUrl).addTo(service);
-      BandwidthOperations.addForStandaloneNode(service.handlers());
+      BandwidthOperations.addForStandaloneNode(handlers);
       service.setHomeTokenReplacer(token::replace);
     }
     return service;

@@ -184,8 +184,7 @@ public final class HomeAccess implements NodeAccess {
 
   @Override
   public CatalogReport restoreCatalog(Path home, Optional<Instant> upTo, LockTimeout lockTimeout) {
-    try (RecoverySession session =
-        RecoverySession.open(HomeOpener.openExclusively(home, lockTimeout), clock)) {
+    try (RecoverySession session = openForRecovery(home, lockTimeout)) {
       return session.restore(upTo);
     }
   }
@@ -200,18 +199,20 @@ public final class HomeAccess implements NodeAccess {
 
   @Override
   public CatalogReport rebuildCatalog(Path home, boolean forced, LockTimeout lockTimeout) {
-    try (RecoverySession session =
-        RecoverySession.open(HomeOpener.openExclusively(home, lockTimeout), clock)) {
+    try (RecoverySession session = openForRecovery(home, lockTimeout)) {
       return session.rebuild(forced);
     }
   }
 
   @Override
   public CatalogReport undoCatalog(Path home, Optional<String> replaced, LockTimeout lockTimeout) {
-    try (RecoverySession session =
-        RecoverySession.open(HomeOpener.openExclusively(home, lockTimeout), clock)) {
+    try (RecoverySession session = openForRecovery(home, lockTimeout)) {
       return session.undo(replaced);
     }
+  }
+
+  private RecoverySession openForRecovery(Path home, LockTimeout lockTimeout) {
+    return RecoverySession.open(HomeOpener.openExclusively(home, lockTimeout), clock);
   }
 
   @Override

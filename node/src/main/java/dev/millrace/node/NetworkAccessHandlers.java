@@ -6,6 +6,7 @@ import dev.millrace.facade.FrontendService;
 import dev.millrace.gateway.HostNames;
 import dev.millrace.home.NetworkSwitch;
 import dev.millrace.http.Hosts;
+import dev.millrace.records.Handlers;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -19,22 +20,20 @@ record NetworkAccessHandlers(
     NetworkSwitch network, Supplier<Optional<ApiListener>> api, Supplier<Optional<String>> url) {
 
   void addTo(FrontendService service) {
-    service.handlers().add(NetworkOperations.GET_ACCESS, (_, _) -> state());
-    service
-        .handlers()
-        .add(
-            NetworkOperations.SET_ACCESS,
-            (caller, request) -> {
-              if (request.enabled()) {
-                network.enable(request.address());
-              } else {
-                network.disable();
-              }
-              String action =
-                  request.enabled() ? "enable-network-access" : "disable-network-access";
-              service.audit().record(caller, action, url.get().orElse(""));
-              return state();
-            });
+    Handlers handlers = service.handlers();
+    handlers.add(NetworkOperations.GET_ACCESS, (_, _) -> state());
+    handlers.add(
+        NetworkOperations.SET_ACCESS,
+        (caller, request) -> {
+          if (request.enabled()) {
+            network.enable(request.address());
+          } else {
+            network.disable();
+          }
+          String action = request.enabled() ? "enable-network-access" : "disable-network-access";
+          service.audit().record(caller, action, url.get().orElse(""));
+          return state();
+        });
   }
 
   private NetworkAccess state() {

@@ -257,7 +257,9 @@ final class ConsoleSharingTest {
             LinkOperations.CHANGE_LINK,
             new LinkOperations.ChangeLink(
                 link.id(), Optional.of(0L), Optional.empty(), Optional.empty()));
-    assertThat(new FileLinks(console.node().catalog()).describeActiveLinks(JANE, Long.MAX_VALUE))
+    assertThat(
+            new FileLinks(console.node().catalog())
+                .describeActiveLinks(JANE, Long.MAX_VALUE, /* sinceMillis= */ 0))
         .containsKey(new KeyScope(JANE, "t1"));
   }
 

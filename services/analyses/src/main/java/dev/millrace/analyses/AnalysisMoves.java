@@ -96,7 +96,7 @@ public final class AnalysisMoves implements MoveParticipant {
     KeyScope result = analysis.result();
     // No warning is needed if the main file doesn't move, or if there is no result to leave behind.
     if (move.newNameOf(analysis.mainFile()).filter(to -> !isSkipped(move, to)).isEmpty()
-        || !hasFiles(result)) {
+        || !versions.hasFiles(result)) {
       return Optional.empty();
     }
     String stays =
@@ -119,11 +119,7 @@ public final class AnalysisMoves implements MoveParticipant {
   /// Whether a file won't be moved to `target`, because that name is taken and the user chose to
   /// skip such files.
   private boolean isSkipped(Move move, KeyScope target) {
-    return move.skips() && hasFiles(target);
-  }
-
-  private boolean hasFiles(KeyScope scope) {
-    return versions.hasFiles(scope);
+    return move.skips() && versions.hasFiles(target);
   }
 
   /// Returns the job that produced the report in a folder.
@@ -148,7 +144,7 @@ public final class AnalysisMoves implements MoveParticipant {
     versions
         .currentVersions(to)
         .filter(it -> producer(it.in(to.bucket())).equals(replaced))
-        .filter(it -> !hasFiles(KeyScope.of(to.bucket(), it.key()).moved(to, from)))
+        .filter(it -> !versions.hasFiles(KeyScope.of(to.bucket(), it.key()).moved(to, from)))
         .forEach(it -> {
           var _ =
               UncheckedVersionLookup.unlessMissing(() ->

@@ -159,21 +159,13 @@ public final class AnalysisRecords {
   /// For example, users were told of result 1, and result 2 is still pending when result 3 is
   /// started. Result 3 is then compared with the findings of result 1.
   private Optional<Review.Earlier> previouslyReportedFindings(AnalysisOperations.Start request) {
-    Review review =
-        records
-            .get(KIND, request.bucket() + "/" + request.path())
-            .flatMap(row -> row.value().review())
-            .orElse(Review.CLOSED);
+    Review review = earlier(request).flatMap(StoredAnalysis::review).orElse(Review.CLOSED);
     if (review.standing() == Review.Status.PENDING
         || review.standing() == Review.Status.CLOSED
         || review.isMessageDue()) {
       return review.earlier();
     }
-    return Failures.emptyOn(
-            Failures.USER_ERRORS,
-            () ->
-                AnalysisSummary.of(
-                    Analyses.report(engine.files(), request.bucket(), request.path().value())))
+    return summaryIn(request.bucket(), request.path())
         .map(analysisSummary ->
             new Review.Earlier(
                 review.standing(),
@@ -273,10 +265,7 @@ public final class AnalysisRecords {
     }
     Template template = BuiltIn.fromNameOrJson(request.template());
 
-    Optional<UnseenFinding> replaced =
-        records
-            .get(KIND, request.bucket() + "/" + request.path())
-            .flatMap(row -> unseenFinding(row.value(), request));
+    Optional<UnseenFinding> replaced = earlier(request).flatMap(it -> unseenFinding(it, request));
     JobProgress progress =
         jobs.submit(
             Analyses.job(
@@ -341,12 +330,7 @@ public final class AnalysisRecords {
     // Read the report, because the review may still be pending.
     return Optional.of(earlier)
         .filter(it -> !it.contents().equals(contents) && byFile.hasResult(it, it.resultFolder()))
-        .flatMap(it ->
-            Failures.emptyOn(
-                Failures.USER_ERRORS,
-                () ->
-                    AnalysisSummary.of(
-                        Analyses.report(engine.files(), it.bucket(), it.path().value()))))
+        .flatMap(it -> summaryIn(it.bucket(), it.path()))
         .filter(summary -> summary.standing() == Review.Status.NEEDS_LOOK)
         .map(summary -> new UnseenFinding(summary.priority(), announced))
         .or(() ->
@@ -359,9 +343,20 @@ public final class AnalysisRecords {
   /// runs. The exception is the output of the analysis being replaced (`rerunOf`), because that
   /// analysis may still be running.
   private Overwrite overwrite(AnalysisOperations.Start request, Overwrite.Mode mode) {
-    Optional<JobId> earlier =
-        records.get(KIND, request.bucket() + "/" + request.path()).map(row -> row.value().job());
-    return new Overwrite(mode, request.cutoff(), /* rerunOf= */ earlier);
+    return new Overwrite(
+        mode, request.cutoff(), /* rerunOf= */ earlier(request).map(StoredAnalysis::job));
+  }
+
+  /// The analysis whose result is in the folder that `request` writes to.
+  private Optional<StoredAnalysis> earlier(AnalysisOperations.Start request) {
+    return records.value(KIND, request.bucket() + "/" + request.path());
+  }
+
+  /// The summary of the report in a result's folder, or nothing if it is missing or invalid.
+  private Optional<AnalysisSummary> summaryIn(BucketName bucket, ObjectKey path) {
+    return Failures.emptyOn(
+        Failures.USER_ERRORS,
+        () -> AnalysisSummary.of(Analyses.report(engine.files(), bucket, path.value())));
   }
 
   /// Closes the reviews of earlier, inconclusive analyses of the same recording, wherever their

@@ -17,8 +17,6 @@ import dev.millrace.client.operation.HistoryOperations.Pasts;
 import dev.millrace.client.operation.HistoryOperations.Write;
 import dev.millrace.client.operation.HistoryOperations.Writes;
 import dev.millrace.files.retention.RetentionForecast;
-import dev.millrace.model.Bucket;
-import dev.millrace.model.BucketName;
 import dev.millrace.model.ContentTag;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
@@ -77,12 +75,10 @@ public final class NameHistories {
     handlers.add(HistoryOperations.FORECAST, this::forecast);
   }
 
-  private boolean mayRead(Caller caller, KeyScope name) {
-    return permissions.may(caller, Right.READ, name);
-  }
-
   private String displayName(Caller caller, KeyScope name) {
-    return mayRead(caller, name) ? name.toString() : "a location that you can't access";
+    return permissions.may(caller, Right.READ, name)
+        ? name.toString()
+        : "a location that you can't access";
   }
 
   /// Lists one page of the keys under a prefix that were the source of a whole move since a given
@@ -105,7 +101,7 @@ public final class NameHistories {
             .map(it -> MoveRecord.decode(it.value()))
             .filter(it -> it.whole() && it.timeMillis() > request.sinceMillis())
             .map(it -> request.arrivals() ? it.to() : it.from())
-            .filter(it -> mayRead(caller, it))
+            .filter(it -> permissions.may(caller, Right.READ, it))
             .map(it -> new ObjectKey(it.path()))
             .distinct()
             .limit(Limits.PAGE_ENTRIES)
@@ -122,7 +118,7 @@ public final class NameHistories {
         HistoryOperations.requireBatch(request.keys()).stream()
             .distinct()
             .map(key -> KeyScope.of(request.bucket(), key))
-            .filter(name -> mayRead(caller, name))
+            .filter(name -> permissions.may(caller, Right.READ, name))
             .gather(
                 Gatherers.mapConcurrent(
                     CONCURRENT_LOOKUPS,
@@ -168,7 +164,7 @@ public final class NameHistories {
       long knownSinceMillis = gapBefore == null ? next.storedMillis() : gapBefore.fromMillis();
       if (millis < knownSinceMillis && knownSinceMillis < gapsRecordedSinceMillis) {
         boolean expires =
-            new RetentionForecast(catalog, bucket(name.bucket()), millis)
+            new RetentionForecast(catalog, catalog.bucket(name.bucket()), millis)
                 .expiresOldVersionsOf(next.key());
         gaps.put(expires ? id : HistoryGap.UNRECORDED, new HistoryGap(0, next.createdMillis()));
       }
@@ -250,7 +246,7 @@ public final class NameHistories {
                           .anyMatch(it ->
                               it.getValue().equals(name) && wasCreatedBy(it.getKey(), millis)));
           Optional<Listed> file = entryAtTime.filter(it -> !it.deleteMarker() && !wasDestroyed);
-          boolean readable = mayRead(caller, to);
+          boolean readable = permissions.may(caller, Right.READ, to);
           // The arguments are the new name, whether a file existed at that time, its version then,
           // whether `name` has that content again, and the versions added later.
           return new Departure(
@@ -299,10 +295,6 @@ public final class NameHistories {
     return name.ref(Optional.of(id));
   }
 
-  private Bucket bucket(BucketName name) {
-    return catalog.bucket(name);
-  }
-
   /// Predicts the consequences of the writes that a restore would make. A write with a source
   /// restores that version, and one without a source deletes the file.
   ///
@@ -311,7 +303,8 @@ public final class NameHistories {
   private Forecast forecast(Caller caller, Writes request) {
     List<Write> writes =
         HistoryOperations.requireBatch(request.writes()).stream()
-            .filter(it -> mayRead(caller, KeyScope.of(request.bucket(), it.key())))
+            .filter(
+                it -> permissions.may(caller, Right.READ, KeyScope.of(request.bucket(), it.key())))
             .filter(it ->
                 permissions.may(
                     caller,
@@ -324,7 +317,7 @@ public final class NameHistories {
       var forecast =
           new WriteForecast(
               catalog,
-              bucket(request.bucket()),
+              catalog.bucket(request.bucket()),
               clock,
               (what, name) -> entries.add(new Foreseen(what, name)));
       for (Write write : writes) {
@@ -334,7 +327,7 @@ public final class NameHistories {
         // A write with a source counts only if the caller may read that version and it exists.
         Optional<KeyScope> origin = write.source().map(it -> KeyScope.of(it.bucket(), it.key()));
         origin
-            .filter(it -> mayRead(caller, it))
+            .filter(it -> permissions.may(caller, Right.READ, it))
             .flatMap(_ -> write.source())
             .flatMap(versions::find)
             .ifPresent(it -> forecast.put(write.key(), List.of(it.stored()), origin));

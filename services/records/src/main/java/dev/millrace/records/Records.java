@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Reads and changes the typed records that services keep in the catalog, such as accounts and
@@ -120,6 +121,12 @@ public final class Records {
   public void change(List<RecordChange> changes) {
     changes.forEach(change -> requireFormat(change.format()));
     catalog.execute(new CatalogCommand.ChangeRecords(changes));
+  }
+
+  /// Applies any number of changes, as many in each command as it allows. Only each command is
+  /// atomic.
+  public void changeInBatches(Stream<RecordChange> changes) {
+    changes.gather(Gatherers.windowFixed(RecordChange.COMMAND_CHANGES)).forEach(this::change);
   }
 
   /// Applies the changes and executes the command, atomically.

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Implements [RuleOperations], with which users add, edit, pause and remove automation rules. A
@@ -256,10 +255,8 @@ public final class RuleAdmin {
     // Delete the records of the files that the rule tracks, and their two indexes, in batches.
     for (Kind<?> kind :
         List.of(TrackedFileStore.BY_COMPANION, TrackedFileStore.BY_STATE, TrackedFileStore.FILES)) {
-      records.stream(kind, rule.id() + "/")
-          .map(row -> kind.delete(row.key()))
-          .gather(Gatherers.windowFixed(RecordChange.COMMAND_CHANGES))
-          .forEach(records::change);
+      records.changeInBatches(
+          records.stream(kind, rule.id() + "/").map(row -> kind.delete(row.key())));
     }
     // Compare the ids, in case the name already belongs to a new rule.
     records

@@ -70,6 +70,11 @@ public record RuleParts(
     return new UncheckedVersionLookup(catalog);
   }
 
+  /// Whether a rule has been edited or removed since it was read.
+  boolean hasChanged(StoredRule rule) {
+    return !records().value(StoredRule.KIND, rule.name()).equals(Optional.of(rule));
+  }
+
   DeltaTables deltaTables(BucketName bucket) {
     return new DeltaTables(versions(), guard.deltaLogs(), bucket);
   }

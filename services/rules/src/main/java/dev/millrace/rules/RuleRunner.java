@@ -88,7 +88,7 @@ public final class RuleRunner {
     TrackedFileStore trackedFiles = parts.trackedFiles(rule);
     // Stop if the rule has been edited or removed since it was read. A later edit needs no check
     // here, because it makes the commits of `trackedFiles` fail.
-    if (!parts.records().value(StoredRule.KIND, rule.name()).equals(Optional.of(rule))) {
+    if (parts.hasChanged(rule)) {
       return;
     }
     Optional<ErrorMessage> problem;

@@ -221,8 +221,7 @@ record SummaryAction(EachAction each) implements RuleAction {
     JobInfo job = progress.job();
     while (!job.state().ended()) {
       // Cancel if the stored rule no longer equals `rule`, or if an erasure is in progress.
-      if (!each.parts().records().value(StoredRule.KIND, rule.name()).equals(Optional.of(rule))
-          || each.parts().erasing().getAsBoolean()) {
+      if (each.parts().hasChanged(rule) || each.parts().erasing().getAsBoolean()) {
         var _ = jobs.cancel(job.id());
         throw new MillraceException(ErrorCode.UNAVAILABLE, "rule: it has changed: try again");
       }

@@ -97,13 +97,8 @@ public final class FileLinks {
   }
 
   /// Returns descriptions of a bucket's active links, such as "the link of ann to lab/a.txt",
-  /// grouped by the name that they point to. Upload links and pinned links are omitted.
-  public Map<KeyScope, List<String>> describeActiveLinks(BucketName bucket, long nowMillis) {
-    return describeActiveLinks(bucket, nowMillis, /* sinceMillis= */ 0);
-  }
-
-  /// Describes the same links as the other overload, but only those created at or after
-  /// `sinceMillis`.
+  /// grouped by the name that they point to. Upload links and pinned links are omitted, and so are
+  /// links created before `sinceMillis`.
   public Map<KeyScope, List<String>> describeActiveLinks(
       BucketName bucket, long nowMillis, long sinceMillis) {
     return within(List.of(new KeyScope(bucket, ""))).stream()

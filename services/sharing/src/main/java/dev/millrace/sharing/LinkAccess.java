@@ -1,5 +1,6 @@
 package dev.millrace.sharing;
 
+import dev.millrace.base.BlockOutput;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
@@ -358,16 +359,15 @@ final class LinkAccess implements PublicLinks.OpenLink {
   /// @param charge given the link's current usage, returns the new usage and whether the request
   ///   resumes an earlier download
   private Admission countRequest(Function<LinkUsage, Admission> charge) {
-    return links.update(
+    return links.updateExisting(
         id,
-        () -> {
-          Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknownLink);
+        row -> {
           Admission admission = charge.apply(row.value().usage());
           if (!admission.resumed() && row.value().usedUp()) {
             throw LinkErrors.downloadLimitReached();
           }
           try {
-            links.store(row, admission.usage());
+            links.store(row, row.value().with(admission.usage()));
           } catch (MillraceException e) {
             // If the disk is too full to store the count, allow the download anyway, unless the
             // link has a download limit to enforce.
@@ -391,7 +391,12 @@ final class LinkAccess implements PublicLinks.OpenLink {
                 Optional<Row<StoredLink>> row = links.find(id);
                 row.ifPresent(it ->
                     links.store(
-                        it, it.value().usage().afterRequest(downloadNumber, unsentBytes, now())));
+                        it,
+                        it.value()
+                            .with(
+                                it.value()
+                                    .usage()
+                                    .afterRequest(downloadNumber, unsentBytes, now()))));
                 return row;
               });
     } catch (MillraceException e) {
@@ -482,18 +487,12 @@ final class LinkAccess implements PublicLinks.OpenLink {
 
   /// Counts the bytes written, including those of a failed write, because some of them may have
   /// arrived.
-  private static final class CountingOutput extends OutputStream {
+  private static final class CountingOutput extends BlockOutput {
     private final OutputStream sink;
     private long bytes;
 
     CountingOutput(OutputStream sink) {
       this.sink = sink;
-    }
-
-    @Override
-    public void write(int b) throws IOException {
-      bytes++;
-      sink.write(b);
     }
 
     @Override

@@ -179,18 +179,14 @@ public final class Links {
     return updates.run(id, step);
   }
 
-  void store(Row<StoredLink> read, LinkUsage usage) {
-    records.change(KIND.replace(read, read.value().with(usage)));
+  /// Replaces a link's record, on the condition that it hasn't changed since it was read.
+  void store(Row<StoredLink> read, StoredLink next) {
+    records.change(KIND.replace(read, next));
   }
 
-  /// Stores an upload link's record of senders and folders.
-  void store(Row<StoredLink> read, UploadVisitors arrivals) {
-    records.change(KIND.replace(read, read.value().with(arrivals)));
-  }
-
-  /// Stores an upload link's `Allowance`: its limits, and how much of them has been used.
-  void store(Row<StoredLink> read, Allowance uploads) {
-    records.change(KIND.replace(read, read.value().with(uploads)));
+  /// Like [#update], for a visitor's step that needs the link's record. Fails if the link is gone.
+  <R> R updateExisting(String id, Function<Row<StoredLink>, R> step) {
+    return update(id, () -> step.apply(find(id).orElseThrow(LinkErrors::unknownLink)));
   }
 
   /// Returns whether the link's creator would still be allowed to create it. The recipient of a

@@ -19,8 +19,6 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.quota.StorageUse;
 import dev.millrace.net.Catalog;
-import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import dev.millrace.records.UncheckedVersionLookup;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -139,17 +137,15 @@ record UploadLink(
   /// Stores the time of a rejected file in the link's record, for the link's owner to see. Does
   /// nothing if one was recorded recently.
   private void recordRefusal() {
-    var records = new Records(links.parts().catalog());
     long now = links.parts().clock().currentMillis();
     var _ =
         LinkErrors.hidingNames(() ->
-            links.update(
+            links.updateExisting(
                 id,
-                () -> {
-                  Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknownLink);
+                row -> {
                   if (Math.abs(now - row.value().refusedMillis().orElse(0L))
                       >= REFUSAL_RECORD_INTERVAL.toMillis()) {
-                    records.change(StoredLink.KIND.replace(row, row.value().withRefusalTime(now)));
+                    links.store(row, row.value().withRefusalTime(now));
                   }
                   return row;
                 }));
@@ -286,14 +282,13 @@ record UploadLink(
   /// Changes the link's record of its recent visitors and their folders, which `StoredLink` calls
   /// `arrivals`, and returns the new record.
   private UploadVisitors updateArrivals(UnaryOperator<UploadVisitors> change) {
-    return links.update(
+    return links.updateExisting(
         id,
-        () -> {
-          Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknownLink);
+        row -> {
           UploadVisitors before = row.value().arrivals().orElse(UploadVisitors.NONE);
           UploadVisitors after = change.apply(before);
           if (!after.equals(before)) {
-            links.store(row, after);
+            links.store(row, row.value().with(after));
           }
           return after;
         });
@@ -326,16 +321,15 @@ record UploadLink(
   /// Adds to the files and bytes that the link has used, or fails if that would exceed its
   /// allowance. Negative amounts are a refund.
   private StoredLink charge(int files, long bytes) {
-    return links.update(
+    return links.updateExisting(
         id,
-        () -> {
-          Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknownLink);
+        row -> {
           Allowance old = row.value().uploads().orElseThrow();
           requireRoom(old, files, bytes);
-          links.store(
-              row,
+          var charged =
               new Allowance(
-                  old.mostFiles(), old.mostBytes(), old.files() + files, old.bytes() + bytes));
+                  old.mostFiles(), old.mostBytes(), old.files() + files, old.bytes() + bytes);
+          links.store(row, row.value().with(charged));
           return row.value();
         });
   }

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -202,7 +203,17 @@ public final class MultipartRows {
             at -> bucket + at.key() + "\0" + at.version().map(VersionId::toString).orElse("~"));
     Page<StoredRecord> page =
         catalog.query(new CatalogQuery.ListRecords(KIND, bucket + prefix, from, limit));
-    return new Page<>(page.entries().stream().map(MultipartRows::listed).toList(), page.last());
+    return page.map(MultipartRows::listed);
+  }
+
+  /// Streams all unfinished uploads under a prefix, one page at a time.
+  public Stream<ObjectStore.ListedUpload> all(long bucketId, String prefix) {
+    return Page.stream(last ->
+        list(
+            bucketId,
+            prefix,
+            last.map(it -> new ListRequest.Cursor(it.key().value(), Optional.of(it.id()))),
+            Limits.PAGE_ENTRIES));
   }
 
   /// Parses an upload's record. The upload's start time is embedded in its id.
@@ -244,7 +255,7 @@ public final class MultipartRows {
               new CatalogCommand.ChangeRecords(List.of(RecordChange.delete(KIND, record.key()))));
         }
       }
-      after = page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key());
+      after = page.next().map(StoredRecord::key);
     } while (after.isPresent());
     folders.forEach(this::destroyParts);
   }

@@ -102,7 +102,7 @@ public final class Acls {
   /// Returns a version's ACL. A version without its own ACL belongs to the bucket's owner.
   ///
   /// @param stored the ACL text that is stored with the version, or an empty string
-  public static Acl ofObject(S3Call call, String stored) {
+  private static Acl ofObject(S3Call call, String stored) {
     return Acl.parse(stored).orElseGet(() -> Acl.ofOwner(call.access().rules().acl().owner()));
   }
 
@@ -306,5 +306,14 @@ public final class Acls {
       xml.close().add("Permission", entry.permission().name()).close();
     }
     return xml;
+  }
+
+  /// Adds an element that names the owner of something in the request's bucket.
+  ///
+  /// @param acl the stored ACL, or an empty string if it isn't known, as in a listing of objects.
+  ///   With an empty string, the bucket's owner is shown
+  public static void addOwner(S3Call call, XmlWriter xml, String element, String acl) {
+    String name = ofObject(call, acl).owner().name();
+    xml.open(element).add("ID", name).add("DisplayName", name).close();
   }
 }

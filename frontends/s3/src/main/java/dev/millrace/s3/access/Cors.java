@@ -42,7 +42,7 @@ public final class Cors {
   private Cors() {}
 
   public static void get(S3Call call) {
-    List<CorsRule> rules = Policies.access(call).cors();
+    List<CorsRule> rules = call.access().rules().cors();
     if (rules.isEmpty()) {
       throw S3Error.NO_SUCH_CORS_CONFIGURATION.exception();
     }
@@ -66,12 +66,12 @@ public final class Cors {
     if (rules.isEmpty()) {
       throw S3Error.MALFORMED_XML.exception("There must be a CORSRule");
     }
-    Policies.change(call, "set-cors", before -> before.withCors(rules));
+    call.access().change("set-cors", before -> before.withCors(rules));
     call.respond(200);
   }
 
   public static void delete(S3Call call) {
-    Policies.change(call, "remove-cors", before -> before.withCors(List.of()));
+    call.access().change("remove-cors", before -> before.withCors(List.of()));
     call.respond(204);
   }
 

@@ -12,7 +12,6 @@ import dev.millrace.s3client.protocol.XmlElement;
 import dev.millrace.s3client.protocol.XmlWriter;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// Handles the S3 operations that get, set and delete a bucket's policy and its public access
@@ -32,7 +31,7 @@ public final class Policies {
       call.responseHeader("x-minio-dialect", "true"); // Imports read this header.
     }
     String json =
-        access(call).policy().orElseThrow(S3Error.NO_SUCH_BUCKET_POLICY::exception).json();
+        call.access().rules().policy().orElseThrow(S3Error.NO_SUCH_BUCKET_POLICY::exception).json();
     call.respond(200, "application/json", json.getBytes(UTF_8));
   }
 
@@ -43,15 +42,15 @@ public final class Policies {
           "The policy refers to the account '%s', but in the MinIO dialect a bucket policy applies only to anonymous callers: attach a policy to the account, or see 'millrace policies dialect'"
               .formatted(policy.accounts().getFirst().name()));
     }
-    change(
-        call,
-        "set-bucket-policy",
-        before -> {
-          if (policy.open() && before.blocks(PublicAccessBlock::blockPublicPolicy)) {
-            throw S3Error.ACCESS_DENIED.exception("The bucket blocks public policies");
-          }
-          return before.withPolicy(Optional.of(policy));
-        });
+    call.access()
+        .change(
+            "set-bucket-policy",
+            before -> {
+              if (policy.open() && before.blocks(PublicAccessBlock::blockPublicPolicy)) {
+                throw S3Error.ACCESS_DENIED.exception("The bucket blocks public policies");
+              }
+              return before.withPolicy(Optional.of(policy));
+            });
     call.respond(204);
   }
 
@@ -66,12 +65,12 @@ public final class Policies {
   }
 
   public static void delete(S3Call call) {
-    change(call, "remove-bucket-policy", before -> before.withPolicy(Optional.empty()));
+    call.access().change("remove-bucket-policy", before -> before.withPolicy(Optional.empty()));
     call.respond(204);
   }
 
   public static void status(S3Call call) {
-    BucketAccess access = access(call);
+    BucketAccess access = call.access().rules();
     boolean isPublic =
         access.acl().grantsToGroup()
             || access.policy().filter(BucketAccess.Policy::open).isPresent();
@@ -80,7 +79,7 @@ public final class Policies {
 
   public static void getBlock(S3Call call) {
     PublicAccessBlock block =
-        access(call).block().orElseThrow(S3Error.NO_SUCH_PUBLIC_ACCESS_BLOCK::exception);
+        call.access().rules().block().orElseThrow(S3Error.NO_SUCH_PUBLIC_ACCESS_BLOCK::exception);
     call.respond(
         new XmlWriter(BLOCK)
             .add(FLAGS[0], block.blockPublicAcls())
@@ -96,20 +95,13 @@ public final class Policies {
             .map(name -> xml.optional(name).map(XmlElement::flag).orElse(false))
             .toList();
     var block = new PublicAccessBlock(on.get(0), on.get(1), on.get(2), on.get(3));
-    change(call, "set-public-access-block", before -> before.withBlock(Optional.of(block)));
+    call.access().change("set-public-access-block", before -> before.withBlock(Optional.of(block)));
     call.respond(200);
   }
 
   public static void deleteBlock(S3Call call) {
-    change(call, "remove-public-access-block", before -> before.withBlock(Optional.empty()));
+    call.access()
+        .change("remove-public-access-block", before -> before.withBlock(Optional.empty()));
     call.respond(204);
-  }
-
-  static BucketAccess access(S3Call call) {
-    return call.access().rules();
-  }
-
-  static void change(S3Call call, String action, UnaryOperator<BucketAccess> change) {
-    call.access().change(action, change);
   }
 }

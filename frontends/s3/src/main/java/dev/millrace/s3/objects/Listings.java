@@ -10,6 +10,7 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.s3.access.Acls;
 import dev.millrace.s3.call.S3Call;
 import dev.millrace.s3client.protocol.S3Error;
 import dev.millrace.s3client.protocol.UriCoding;
@@ -188,7 +189,7 @@ public final class Listings {
       }
       if (includeOwner) {
         // A listing doesn't read each object's ACL, so the bucket's owner is shown.
-        ObjectAcls.addOwner(call, xml, "Owner", /* acl= */ "");
+        Acls.addOwner(call, xml, "Owner", /* acl= */ "");
       }
       xml.close();
     }
@@ -277,8 +278,8 @@ public final class Listings {
         .add("UploadId", upload.id().toString())
         .add("StorageClass", "STANDARD")
         .add("Initiated", XmlWriter.time(upload.createdMillis()));
-    ObjectAcls.addOwner(call, xml, "Initiator", upload.acl());
-    ObjectAcls.addOwner(call, xml, "Owner", upload.acl());
+    Acls.addOwner(call, xml, "Initiator", upload.acl());
+    Acls.addOwner(call, xml, "Owner", upload.acl());
     xml.close();
   }
 }

@@ -373,8 +373,8 @@ public final class Multiparts {
                 page.entries().isEmpty() ? marker : page.entries().getLast().number())
             .add("MaxParts", pageSize)
             .add("IsTruncated", !page.last());
-    ObjectAcls.addOwner(call, xml, "Initiator", upload.details().acl());
-    ObjectAcls.addOwner(call, xml, "Owner", upload.details().acl());
+    Acls.addOwner(call, xml, "Initiator", upload.details().acl());
+    Acls.addOwner(call, xml, "Owner", upload.details().acl());
     upload
         .details()
         .checksum()

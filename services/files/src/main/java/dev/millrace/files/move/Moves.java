@@ -187,9 +187,9 @@ public final class Moves {
     List<Renamed> all = new ArrayList<>(request.renames());
     for (MoveParticipant participant : parts.participants()) {
       for (Renamed it : participant.companions(asked)) {
-        if (may(caller, Right.READ, it.from())
-            && may(caller, Right.DELETE, it.from())
-            && may(caller, Right.WRITE, it.to())
+        if (parts.guard().may(caller, Right.READ, it.from())
+            && parts.guard().may(caller, Right.DELETE, it.from())
+            && parts.guard().may(caller, Right.WRITE, it.to())
             && !deniesTags(caller, it)
             && all.stream().noneMatch(other -> MovePrecheck.overlap(it, other))
             && !versions.isVacant(it.from())) {
@@ -198,10 +198,6 @@ public final class Moves {
       }
     }
     return derived.addTo(new Move(caller, all, request.leaveRights(), skips, request.cutoff()));
-  }
-
-  private boolean may(Caller caller, Right right, KeyScope scope) {
-    return parts.guard().may(caller, right, scope);
   }
 
   /// Checks each of the move's renames, and the quota. The requested renames come first, and only

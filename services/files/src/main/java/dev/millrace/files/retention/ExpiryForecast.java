@@ -36,13 +36,8 @@ public final class ExpiryForecast {
     List<String> lines = new ArrayList<>();
     for (Bucket bucket : CatalogQuery.ListBuckets.all(catalog::query).toList()) {
       boolean isJobBucket = KeepRules.JOB_BUCKETS.contains(bucket.name());
-      Optional<StoredKeepRule> rule =
-          isJobBucket
-              ? Optional.of(RetentionRecords.jobResultsRule(bucket.id()))
-              : records
-                  .value(RetentionRecords.RULES, bucket.name().value())
-                  .filter(it -> it.bucketId() == bucket.id());
-      rule.map(it -> RuleCount.of(catalog, bucket.name(), it, period.toMillis(), now))
+      RetentionRecords.ruleOf(records, bucket)
+          .map(it -> RuleCount.of(catalog, bucket.name(), it, period.toMillis(), now))
           .filter(count -> count.dueCount() > 0)
           .ifPresent(count ->
               lines.add(

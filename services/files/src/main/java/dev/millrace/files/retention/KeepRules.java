@@ -32,7 +32,6 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.ProgramFiles;
 import dev.millrace.model.StoredVersion;
-import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
@@ -175,7 +174,7 @@ public final class KeepRules {
     boolean old = position.successor().isPresent();
     boolean replaceable = isDestroyedOnOverwrite(version);
     StoredKeepRule rule = ruleOf(bucket);
-    Count count = count(bucket, key, version.id());
+    Count count = RetentionRecords.countOf(records, bucket, key, version.id());
     // When the keep rule alone would expire the version, or empty if it gives no date.
     Optional<Long> byRule =
         rule.expiryMillis(
@@ -261,7 +260,6 @@ public final class KeepRules {
       Count before = row.map(Row::value).orElse(Count.NONE);
       var after =
           new Count(before.requests(), Optional.of(before.effectiveExpiry(request.untilMillis())));
-      // Expecting revision 0 means that the record must not exist yet.
       audit.commit(
           caller,
           "keep-version",
@@ -269,12 +267,6 @@ public final class KeepRules {
           COUNTS.createOrReplace(name, row, after));
       return explainRetention(caller, new OfVersion(bucket, key, Optional.of(version.id())));
     });
-  }
-
-  private Count count(BucketName bucket, ObjectKey key, VersionId version) {
-    return records
-        .value(COUNTS, RetentionRecords.countKey(bucket, key, version))
-        .orElse(Count.NONE);
   }
 
   private StoredKeepRule ruleOf(BucketName bucket) {

@@ -4,26 +4,19 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.IdSource;
-import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.LifecycleRule;
-import dev.millrace.client.ObjectStore;
 import dev.millrace.content.MultipartRows;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.ObjectCondition;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.records.UncheckedVersionLookup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -158,7 +151,7 @@ public final class LifecycleExpiry {
     }
 
     boolean bucketExists() {
-      return new UncheckedVersionLookup(catalog).hasBucket(bucket, row.value().bucketId());
+      return records.versions().hasBucket(bucket, row.value().bucketId());
     }
 
     void run() {
@@ -252,18 +245,11 @@ public final class LifecycleExpiry {
     }
 
     private Map<String, String> tags(Listed listed) {
-      Map<String, String> tags = new HashMap<>();
-      Failures.tolerating(
-          Failures.USER_ERRORS,
-          () -> {
-            if (catalog.query(
-                    new CatalogQuery.GetVersion(
-                        new ObjectRef(bucket, listed.key(), Optional.of(listed.version()))))
-                instanceof StoredVersion version) {
-              tags.putAll(version.stored().details().tags());
-            }
-          });
-      return tags;
+      return records
+          .versions()
+          .find(listed.in(bucket))
+          .map(version -> version.stored().details().tags())
+          .orElse(Map.of());
     }
 
     /// Queues an S3-style delete.
@@ -288,19 +274,10 @@ public final class LifecycleExpiry {
     private void abortUploads(LifecycleRule rule, long days) {
       var uploads = new MultipartRows(catalog);
       long bucketId = row.value().bucketId();
-      Optional<ListRequest.Cursor> after = Optional.empty();
-      Page<ObjectStore.ListedUpload> page;
-      do {
-        page =
-            uploads.list(bucketId, rule.filter().prefix().orElse(""), after, Limits.PAGE_ENTRIES);
-        for (ObjectStore.ListedUpload upload : page.entries()) {
-          after =
-              Optional.of(new ListRequest.Cursor(upload.key().value(), Optional.of(upload.id())));
-          if (due(upload.createdMillis(), days)) {
-            enqueue(() -> uploads.abort(bucketId, upload.key(), upload.id()));
-          }
-        }
-      } while (!page.last());
+      uploads
+          .all(bucketId, rule.filter().prefix().orElse(""))
+          .filter(upload -> due(upload.createdMillis(), days))
+          .forEach(upload -> enqueue(() -> uploads.abort(bucketId, upload.key(), upload.id())));
     }
 
     private void enqueue(Runnable change) {

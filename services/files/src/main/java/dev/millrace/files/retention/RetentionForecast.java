@@ -14,7 +14,6 @@ import dev.millrace.model.Stored;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -114,14 +113,8 @@ public final class RetentionForecast {
     this.records = new Records(catalog);
     this.bucket = bucket;
     this.nowMillis = nowMillis;
-    // The system buckets for job data have a fixed rule. Any other bucket's rule is stored under
-    // its name, so the id is compared to ignore the rule of a deleted bucket with the same name.
     this.keepRule =
-        KeepRules.JOB_BUCKETS.contains(bucket.name())
-            ? Optional.of(RetentionRecords.jobResultsRule(bucket.id()))
-            : records
-                .value(RetentionRecords.RULES, bucket.name().value())
-                .filter(it -> it.bucketId() == bucket.id() && it.expiresAnything());
+        RetentionRecords.ruleOf(records, bucket).filter(StoredKeepRule::expiresAnything);
     this.lifecycle = StoredBucketRules.lifecycle(records, bucket.name(), bucket.id());
     this.periodMillis = period.toMillis();
   }
@@ -370,11 +363,9 @@ public final class RetentionForecast {
     Count count =
         version
             .ref()
-            .flatMap(it ->
-                records.get(
-                    RetentionRecords.COUNTS,
-                    RetentionRecords.countKey(it.bucket(), it.key(), it.version().orElseThrow())))
-            .map(Row::value)
+            .map(it ->
+                RetentionRecords.countOf(
+                    records, it.bucket(), it.key(), it.version().orElseThrow()))
             .orElse(Count.NONE);
     return rule.expiryMillis(
             version.storedMillis(),

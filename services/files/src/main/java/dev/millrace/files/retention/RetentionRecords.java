@@ -1,5 +1,6 @@
 package dev.millrace.files.retention;
 
+import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
@@ -7,6 +8,7 @@ import dev.millrace.model.catalog.ChangeFeed;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.UncheckedVersionLookup;
 import java.util.Locale;
@@ -112,5 +114,19 @@ final class RetentionRecords {
   static boolean belongsToCurrentBucket(Row<StoredKeepRule> rule, Catalog catalog) {
     return new UncheckedVersionLookup(catalog)
         .hasBucket(new BucketName(rule.key()), rule.value().bucketId());
+  }
+
+  /// The rule that applies to a bucket. The system buckets for job data have a fixed rule. Any
+  /// other bucket's rule is stored under its name, so the id is compared to ignore the rule of a
+  /// deleted bucket with the same name.
+  static Optional<StoredKeepRule> ruleOf(Records records, Bucket bucket) {
+    return KeepRules.JOB_BUCKETS.contains(bucket.name())
+        ? Optional.of(jobResultsRule(bucket.id()))
+        : records.value(RULES, bucket.name().value()).filter(it -> it.bucketId() == bucket.id());
+  }
+
+  /// A version's download count, which is [Count#NONE] if it has no record.
+  static Count countOf(Records records, BucketName bucket, ObjectKey key, VersionId version) {
+    return records.value(COUNTS, countKey(bucket, key, version)).orElse(Count.NONE);
   }
 }

@@ -40,7 +40,7 @@ final class RuleCount implements Predicate<Entry> {
     this.rule = rule;
     this.periodMillis = periodMillis;
     this.takesEffectMillis = Math.max(rule.notBeforeMillis(), nowMillis);
-    this.hasRequestCounts = !records.first(RetentionRecords.COUNTS, bucket + "/", 1).isEmpty();
+    this.hasRequestCounts = records.any(RetentionRecords.COUNTS, bucket + "/");
   }
 
   static RuleCount of(
@@ -77,8 +77,8 @@ final class RuleCount implements Predicate<Entry> {
     // expiry without the count, and read the count only if the version would then be due.
     Optional<Long> expiry = listed.deleteMarker() ? Optional.empty() : expiry(entry, Count.NONE);
     if (hasRequestCounts && expiry.filter(at -> at <= takesEffectMillis).isPresent()) {
-      String key = RetentionRecords.countKey(bucket, listed.key(), listed.version());
-      expiry = expiry(entry, records.value(RetentionRecords.COUNTS, key).orElse(Count.NONE));
+      expiry =
+          expiry(entry, RetentionRecords.countOf(records, bucket, listed.key(), listed.version()));
     }
     if (expiry.filter(at -> at <= takesEffectMillis).isPresent()) {
       due++;

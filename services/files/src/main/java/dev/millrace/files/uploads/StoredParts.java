@@ -47,8 +47,7 @@ final class StoredParts {
 
   /// Creates the bucket, unless it exists.
   void ensureBucket() {
-    var query = new CatalogQuery.GetBucket(BucketName.UPLOADS);
-    if (Failures.emptyOn(ErrorCode.NO_SUCH_BUCKET, () -> catalog.query(query)).isEmpty()) {
+    if (!Failures.tolerating(ErrorCode.NO_SUCH_BUCKET, () -> catalog.bucket(BucketName.UPLOADS))) {
       var create = new CatalogCommand.CreateBucket(BucketName.UPLOADS, StoragePolicy.AUTO);
       Failures.tolerating(ErrorCode.BUCKET_EXISTS, () -> catalog.execute(create));
     }

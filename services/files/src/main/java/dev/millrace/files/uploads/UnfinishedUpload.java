@@ -2,19 +2,15 @@ package dev.millrace.files.uploads;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
-import dev.millrace.base.Limits;
 import dev.millrace.client.ObjectStore;
 import dev.millrace.content.MultipartRows;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
-import dev.millrace.model.ListRequest;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.UncheckedVersionLookup;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// A resumable or multipart upload that is still in progress.
@@ -43,12 +39,7 @@ public record UnfinishedUpload(KeyScope file, KeyScope parts, Runnable abort) {
 
   private static Stream<UnfinishedUpload> multipart(
       MultipartRows rows, Bucket bucket, String prefix) {
-    return Page.<ObjectStore.ListedUpload>stream(last ->
-            rows.list(
-                bucket.id(),
-                prefix,
-                last.map(it -> new ListRequest.Cursor(it.key().value(), Optional.of(it.id()))),
-                Limits.PAGE_ENTRIES))
+    return rows.all(bucket.id(), prefix)
         .map(upload ->
             new UnfinishedUpload(
                 KeyScope.of(bucket.name(), upload.key()),

@@ -6,19 +6,16 @@ import static dev.millrace.files.uploads.OpenUpload.OPEN;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
-import dev.millrace.base.Limits;
 import dev.millrace.client.operation.UploadOperations.Upload;
 import dev.millrace.content.MultipartRows;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
-import dev.millrace.records.Row;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Gatherers;
 
 /// Removes abandoned resumable uploads. S3 multipart uploads don't time out here: only those of
 /// deleted buckets, and parts without an upload, are removed. One thread must call [#step]
@@ -69,22 +66,15 @@ public final class UploadExpiry {
 
   private <T extends Record> void deleteExpired(Kind<T> kind, Function<T, Upload> upload) {
     long beforeMillis = clock.currentMillis() - GRACE.toMillis();
-    Optional<String> after = Optional.empty();
-    do {
-      Page<Row<T>> page = records.list(kind, "", after, Limits.PAGE_ENTRIES);
-      delete(
-          page.entries().stream()
-              .filter(row -> upload.apply(row.value()).expiresMillis() < beforeMillis)
-              .map(kind::delete)
-              .toList());
-      after = page.next().map(Row::key);
-    } while (after.isPresent());
+    records.stream(kind, "")
+        .filter(row -> upload.apply(row.value()).expiresMillis() < beforeMillis)
+        .map(kind::delete)
+        .gather(Gatherers.windowFixed(RecordChange.COMMAND_CHANGES))
+        .forEach(this::delete);
   }
 
   private void delete(List<RecordChange> expired) {
-    if (!expired.isEmpty()) {
-      // If one record has changed, the whole batch fails, and the next step deletes the others.
-      Failures.tolerating(ErrorCode.PRECONDITION_FAILED, () -> records.change(expired));
-    }
+    // If one record has changed, the whole batch fails, and the next step deletes the others.
+    Failures.tolerating(ErrorCode.PRECONDITION_FAILED, () -> records.change(expired));
   }
 }

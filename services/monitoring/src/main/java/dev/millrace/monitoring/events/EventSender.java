@@ -1,7 +1,6 @@
 package dev.millrace.monitoring.events;
 
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.client.s3.BucketEvents;
@@ -9,7 +8,6 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Registration;
@@ -183,10 +181,7 @@ public final class EventSender {
       return Optional.empty();
     }
     var ref = new ObjectRef(bucket, entry.key(), Optional.of(entry.version()));
-    return Failures.emptyOn(
-            Failures.USER_ERRORS, () -> catalog.query(new CatalogQuery.GetVersion(ref)))
-        .filter(StoredVersion.class::isInstance)
-        .map(version -> ((StoredVersion) version).stored());
+    return records.versions().find(ref).map(StoredVersion::stored);
   }
 
   /// Stores the outcome of a delivery if it differs from the stored one.

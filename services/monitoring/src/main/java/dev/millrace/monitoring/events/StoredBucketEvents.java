@@ -61,7 +61,7 @@ public final class StoredBucketEvents implements BucketEvents {
   @Override
   public List<BucketEvents.Notification> notifications(BucketName bucket) {
     // A subscription's key is `BUCKET_ID/TARGET`, so this prefix selects those of one bucket.
-    return records.stream(Subscription.KIND, find(bucket).id() + "/")
+    return records.stream(Subscription.KIND, catalog.bucket(bucket).id() + "/")
         .flatMap(row -> row.value().notifications().stream())
         .toList();
   }
@@ -73,7 +73,7 @@ public final class StoredBucketEvents implements BucketEvents {
       Caller caller, BucketName name, List<BucketEvents.Notification> notifications) {
     var byTarget =
         notifications.stream().collect(Collectors.groupingBy(it -> requireTarget(it.arn())));
-    Bucket bucket = find(name);
+    Bucket bucket = catalog.bucket(name);
     var feed = new Feed(catalog, name);
     long otherSubscriptionCount =
         records.stream(Subscription.KIND, "")
@@ -144,7 +144,7 @@ public final class StoredBucketEvents implements BucketEvents {
       audit.record(caller, "watch", bucket + "/" + filter.prefix());
       return new FeedWatch(
           catalog,
-          find(bucket),
+          catalog.bucket(bucket),
           filter,
           "watch-" + ids.timeOrdered(),
           clock,
@@ -167,9 +167,5 @@ public final class StoredBucketEvents implements BucketEvents {
 
   private synchronized void release(Caller caller) {
     watchers.remove(caller.id());
-  }
-
-  private Bucket find(BucketName name) {
-    return catalog.bucket(name);
   }
 }

@@ -13,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// A bucket's change feed, which lists the changes to its files in commit order. Each subscriber
@@ -181,7 +180,7 @@ public final class Feed {
             .mapToLong(row -> row.value().position())
             .min()
             .orElse(head);
-    change(
+    records.changeInBatches(
         stored()
             .takeWhile(record -> FeedEntry.positionOf(record) <= passed)
             .map(record -> RecordChange.delete(FeedEntry.KIND, record.key())));
@@ -189,7 +188,7 @@ public final class Feed {
 
   /// Blanks the selected entries, so that the file names in them are gone.
   public void erase(Predicate<FeedEntry> selected) {
-    change(
+    records.changeInBatches(
         stored()
             .filter(record -> FeedEntry.decode(record).filter(selected).isPresent())
             .map(FeedEntry::erase));
@@ -197,11 +196,6 @@ public final class Feed {
 
   private Stream<StoredRecord> stored() {
     return catalog.records(FeedEntry.KIND, key(""));
-  }
-
-  /// Commits the changes in groups that each fit in one catalog command.
-  private void change(Stream<RecordChange> changes) {
-    changes.gather(Gatherers.windowFixed(RecordChange.COMMAND_CHANGES)).forEach(records::change);
   }
 
   /// Returns a cursor's key. `key("")` is the prefix of all this bucket's cursors and entries.

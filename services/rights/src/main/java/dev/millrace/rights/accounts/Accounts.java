@@ -185,29 +185,23 @@ public final class Accounts {
   /// Returns the caller for a session or personal token. Implements
   /// [dev.millrace.client.Access#authenticate].
   public Caller authenticate(String token, String address) {
-    return byToken
-        .get(
-            new TokenCacheKey(token, /* confidential= */ false, /* used= */ true),
-            this::resolveToken)
-        .from(address);
+    return callerOf(new TokenCacheKey(token, /* confidential= */ false, /* used= */ true), address);
   }
 
   /// Authenticates a request that came by HTTPS or from this machine. Implements
   /// [dev.millrace.client.Access#authenticateConfidential].
   public Caller authenticateConfidential(String token, String address) {
-    return byToken
-        .get(
-            new TokenCacheKey(token, /* confidential= */ true, /* used= */ true),
-            this::resolveToken)
-        .from(address);
+    return callerOf(new TokenCacheKey(token, /* confidential= */ true, /* used= */ true), address);
   }
 
   /// Authenticates a request that doesn't keep its session alive. Implements
   /// [dev.millrace.client.Access#authenticateInBackground].
   public Caller authenticateInBackground(String token, String address, boolean confidential) {
-    return byToken
-        .get(new TokenCacheKey(token, confidential, /* used= */ false), this::resolveToken)
-        .from(address);
+    return callerOf(new TokenCacheKey(token, confidential, /* used= */ false), address);
+  }
+
+  private Caller callerOf(TokenCacheKey token, String address) {
+    return byToken.get(token, this::resolveToken).from(address);
   }
 
   /// Returns the caller for a token from the OpenID provider, with the permissions that it has in

@@ -110,7 +110,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
         KIND.create(
             code,
             new Stored(
-                hash(secret).toString(),
+                Sha256.ofText(secret).toString(),
                 Text.printable(request.label().orElse("A program"), LABEL_CHARS),
                 caller.address(),
                 parts.clock().currentMillis() + LIFETIME.toMillis(),
@@ -158,7 +158,8 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
         parts
             .records()
             .get(KIND, codeOf(secret))
-            .filter(it -> isUnexpired(it) && it.value().sha256().equals(hash(secret).toString()))
+            .filter(it ->
+                isUnexpired(it) && it.value().sha256().equals(Sha256.ofText(secret).toString()))
             .orElseThrow(LoginApprovals::expiredError);
     return new DeviceState(
         row.value()
@@ -203,14 +204,11 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
 
   /// Returns the start of the secret's hash in Base32, which has five bits per character.
   private static String codeOf(String secret) {
-    return Totp.base32(Arrays.copyOf(hash(secret).value().toArray(), CODE_CHARS * 5 / Byte.SIZE));
+    return Totp.base32(
+        Arrays.copyOf(Sha256.ofText(secret).value().toArray(), CODE_CHARS * 5 / Byte.SIZE));
   }
 
   private static String formatCode(String code) {
     return code.substring(0, CODE_CHARS / 2) + "-" + code.substring(CODE_CHARS / 2);
-  }
-
-  private static Sha256 hash(String secret) {
-    return Sha256.ofText(secret);
   }
 }

@@ -105,11 +105,7 @@ record MinioUsers(
     if (user.enabled() && !account.enabled()) {
       differences.add("it stays disabled until 'millrace users enable " + account.name() + "'");
     }
-    List<RecordChange> changes =
-        new ArrayList<>(
-            earlier
-                .map(row -> users.changesToReplace(caller, row, account))
-                .orElseGet(() -> users.changesToCreate(caller, account)));
+    List<RecordChange> changes = changesToStore(caller, earlier, account);
     var key = new ChosenKey(user.name(), user.secretKey(), new CreateKey(Optional.empty(), LABEL));
     if (earlier.isPresent() && wasRevoked(account, user.name())) {
       differences.add(staysRevoked(account, user.name()));
@@ -163,11 +159,7 @@ record MinioUsers(
               .formatted(before.name()));
     }
     Account account = before.with(before.role(), /* newEnabled= */ true, before.mayRunCommands());
-    List<RecordChange> changes =
-        new ArrayList<>(
-            earlier
-                .map(row -> users.changesToReplace(caller, row, account))
-                .orElseGet(() -> users.changesToCreate(caller, account)));
+    List<RecordChange> changes = changesToStore(caller, earlier, account);
     if (earlier.isEmpty()) {
       // Store the source name with no policies, so that the account counts as imported.
       changes.add(AttachedPolicies.KIND.put(account.id(), new Stored(user.name(), Map.of())));
@@ -183,6 +175,15 @@ record MinioUsers(
                 user.name(), user.secretKey(), new CreateKey(Optional.empty(), "mc admin"))));
     parts.records().change(changes);
     return new Imported(Optional.of(account.name()), List.of());
+  }
+
+  /// Returns a modifiable list of the changes that replace `earlier`, or else create the account.
+  private List<RecordChange> changesToStore(
+      Caller caller, Optional<Row<Account>> earlier, Account account) {
+    return new ArrayList<>(
+        earlier
+            .map(row -> users.changesToReplace(caller, row, account))
+            .orElseGet(() -> users.changesToCreate(caller, account)));
   }
 
   private Account newAccountFor(String source) {

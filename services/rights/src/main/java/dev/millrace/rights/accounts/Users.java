@@ -146,15 +146,7 @@ final class Users {
   /// Gives an account all permissions on a bucket that was just created for it.
   Account grantAll(Caller caller, String name, Bucket bucket) {
     var all = new Rights(name, bucket.name(), /* prefix= */ "", EnumSet.allOf(Right.class));
-    return update(
-        caller,
-        name,
-        "grant",
-        StoredGrant.describe(all),
-        it ->
-            it.withGrants(
-                StoredGrant.add(
-                    accountLookup.grantsOnExistingBuckets(it.grants()), bucket.id(), all)));
+    return changeGrants(caller, "grant", all, grants -> StoredGrant.add(grants, bucket.id(), all));
   }
 
   private User change(Caller caller, ChangeUser request) {
@@ -194,30 +186,25 @@ final class Users {
   private User grant(Caller caller, Rights request) {
     long bucketId = accountLookup.bucketId(request.bucket());
     return accountLookup.view(
-        update(
-            caller,
-            request.name(),
-            "grant",
-            StoredGrant.describe(request),
-            it ->
-                it.withGrants(
-                    StoredGrant.add(
-                        accountLookup.grantsOnExistingBuckets(it.grants()), bucketId, request))));
+        changeGrants(
+            caller, "grant", request, grants -> StoredGrant.add(grants, bucketId, request)));
   }
 
   private User revoke(Caller caller, Rights request) {
     // Fails if the bucket doesn't exist or is a system bucket.
     var _ = accountLookup.bucketId(request.bucket());
     return accountLookup.view(
-        update(
-            caller,
-            request.name(),
-            "revoke",
-            StoredGrant.describe(request),
-            it ->
-                it.withGrants(
-                    StoredGrant.remove(
-                        accountLookup.grantsOnExistingBuckets(it.grants()), request))));
+        changeGrants(caller, "revoke", request, grants -> StoredGrant.remove(grants, request)));
+  }
+
+  private Account changeGrants(
+      Caller caller, String action, Rights rights, UnaryOperator<List<StoredGrant>> change) {
+    return update(
+        caller,
+        rights.name(),
+        action,
+        StoredGrant.describe(rights),
+        it -> it.withGrants(change.apply(accountLookup.grantsOnExistingBuckets(it.grants()))));
   }
 
   /// Changes an account and writes an audit entry. Sessions may be revoked as a result: see

@@ -105,7 +105,7 @@ public final class VolunteerAdmin {
     random.nextBytes(secret);
     String token = name + ":" + Text.hex(secret);
     String id = new Id128(random.nextLong(), random.nextLong()).toString();
-    Records.retrying(() -> {
+    Records.retry(() -> {
       requireCanAdd(name);
       audit.commit(
           caller,
@@ -117,7 +117,6 @@ public final class VolunteerAdmin {
               id,
               new UncheckedJobs.History(
                   name, clock.currentMillis(), /* suspended= */ false, /* indexed= */ true)));
-      return true;
     });
     // Quote a URL with an IPv6 address, because a shell would read its brackets as a pattern.
     String url = gateway.url().contains("[") ? "'" + gateway.url() + "'" : gateway.url();
@@ -145,7 +144,7 @@ public final class VolunteerAdmin {
   }
 
   private void revoke(Caller caller, String name) {
-    Records.retrying(() -> {
+    Records.retry(() -> {
       Row<Token> row =
           Optional.of(name)
               .filter(it -> it.matches(VolunteerRecords.NAME_REGEX))
@@ -170,7 +169,6 @@ public final class VolunteerAdmin {
               ? volunteers.suspension(row)
               : UncheckedJobs.HISTORIES.delete(id),
           PRESENCES.delete(id));
-      return true;
     });
   }
 

@@ -280,7 +280,7 @@ public final class VolunteerRecords implements VolunteerLedger {
   /// Returns the addresses of all gateways to pass on to volunteers, or an empty list if there are
   /// no volunteers.
   public List<GatewayAddress> advertise(NodeId gateway, Supplier<GatewayAddress> address) {
-    boolean hasVolunteers = !records.first(TOKENS, "", /* limit= */ 1).isEmpty();
+    boolean hasVolunteers = records.any(TOKENS, "");
     GatewayAddress currentAddress = address.get();
     if (!advertisedAddress(gateway).equals(Optional.of(currentAddress))) {
       records.change(GATEWAYS.put(gateway.toString(), currentAddress));
