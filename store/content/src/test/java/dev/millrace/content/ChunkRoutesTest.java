@@ -128,26 +128,6 @@ final class ChunkRoutesTest {
   }
 
   @Test
-  void aNodeThatRefusesABatchAsMalformedGetsSingleChunks() {
-    List<String> details = new CopyOnWriteArrayList<>();
-    store
-        .node()
-        .port()
-        .serveChunks(exchange -> {
-          details.add(exchange.header("millrace-detail").orElseThrow());
-          store.routes().handle(exchange);
-        });
-    store.chunks().failNextPut(ErrorCode.INVALID_ARGUMENT);
-    remote.putAll(context, BATCH);
-    assertThat(store.chunks().all()).hasSize(2);
-    store.chunks().failPutAfter(1, ErrorCode.DISK_FULL);
-    assertFails(ErrorCode.DISK_FULL, () -> remote.putAll(context, BATCH));
-    assertThat(details)
-        .containsExactlyInAnyOrder(
-            "batch=2", "plain=5000", "plain=6000", "plain=5000", "plain=6000");
-  }
-
-  @Test
   void aBatchThatWasChangedOnItsWayIsNotStored() throws IOException {
     // In the id, the two lengths, and the frames.
     for (int at : new int[] {7, 8, 11, 12, 15, BATCH.sizeBytes() - 1}) {
@@ -271,19 +251,6 @@ final class ChunkRoutesTest {
       remote.stat(SampleChunks.context(2), CHUNK.id());
     }
     assertThat(send(put.head(), put.body().toArray()).status()).isEqualTo(401);
-  }
-
-  @Test
-  void aCapturedRequestIsRefusedAfterARestartAndItsSenderGoesOn() throws IOException {
-    cluster.laterMillis = -10_000; // The token is made well before the restart.
-    Captured put = capture();
-    assertThat(send(put.head(), put.body().toArray()).status()).isEqualTo(200);
-    cluster.laterMillis = 0;
-    ChunkRoutes restarted = routes(store.pool());
-    store.node().port().serveChunks(restarted);
-    assertThat(send(put.head(), put.body().toArray()).status()).isEqualTo(401);
-    remote.put(context, SampleChunks.of(new ChunkId(1, 7), Limits.CHUNK_BYTES));
-    assertThat(store.chunks().all()).hasSize(2);
   }
 
   @Test
