@@ -181,7 +181,6 @@ public final class EmbeddedNode implements Millrace {
     var parts =
         new NodeMaintenance.Parts(home, time, disks, nodes, catalog, raft, content, keys, copier);
     var maintenance = new NodeMaintenance(parts, config, duties, ids);
-    maintenance.migrate();
     health.trackOverdueScrubs(maintenance.scrubber());
     closer.add(() -> maintenance.lastRound(new SoleWriter()));
     this.runtime = closer.add(new JobRuntime(home, config, ids, clock));

@@ -102,17 +102,13 @@ final class NodeMaintenance {
     return scrubber;
   }
 
-  /// Upgrades old data before the store is used. What doesn't fit into [#MAX_MIGRATION_WAIT], or
-  /// fails, continues in the background.
-  void migrate() {
-    duties.runOnce(
-        Duty.MIGRATIONS, () -> new Migrations(parts.catalog(), clock).runFor(MAX_MIGRATION_WAIT));
-  }
-
-  /// Starts the threads.
+  /// Upgrades old data, and starts the threads. A migration that fails, or doesn't fit into
+  /// [#MAX_MIGRATION_WAIT], continues in the background.
   ///
   /// @return stops the threads and waits for running work
   AutoCloseable start() {
+    duties.runOnce(
+        Duty.MIGRATIONS, () -> new Migrations(parts.catalog(), clock).runFor(MAX_MIGRATION_WAIT));
     Closer threads = new Closer();
     threads.add(
         Maintenance.start(
