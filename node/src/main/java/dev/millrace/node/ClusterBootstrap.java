@@ -162,10 +162,7 @@ final class ClusterBootstrap {
     HomeFiles.writeAtomically(foundingMarker(), "");
     home.enterCluster();
     printMessage.accept("founded " + describe(cluster, roles));
-    if (context.listeners().addresses().data().resolve().getAddress().isLoopbackAddress()) {
-      printMessage.accept(
-          "only this machine can reach it: start it with --listen ADDRESS so that other machines can join");
-    }
+    context.listeners().loopbackNotice(context.config().cluster().listen()).ifPresent(printMessage);
   }
 
   /// Opens the standalone store one last time to prepare it for the cluster, or creates an empty

@@ -121,6 +121,18 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
     return new Listeners(bind, apiBind, addresses);
   }
 
+  /// Tells the founder of a cluster that no other machine can join it, if that is so. It suggests
+  /// `--listen` only to someone who hasn't chosen an address.
+  public Optional<String> loopbackNotice(Listen configured) {
+    if (!resolve(addresses.host()).isLoopbackAddress()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        configured.bind().orElse(AUTO).equals(AUTO)
+            ? "only this machine can reach it: start it with --listen ADDRESS so that other machines can join"
+            : "only this machine can reach it, because %s is a loopback address: use this machine's network address instead so that other machines can join".formatted(addresses.host()));
+  }
+
   /// Whether a host stands for all addresses of this machine.
   public static boolean isWildcard(String host) {
     return resolve(host).isAnyLocalAddress();

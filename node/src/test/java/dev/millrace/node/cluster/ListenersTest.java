@@ -44,6 +44,18 @@ final class ListenersTest {
   }
 
   @Test
+  void listenIsSuggestedOnlyToThoseWhoHaveNotUsedIt() {
+    assertThat(loopbackNotice(Optional.empty())).contains("start it with --listen ADDRESS");
+    assertThat(loopbackNotice(Optional.of("127.0.0.7"))).contains("127.0.0.7 is a loopback address").doesNotContain("--listen");
+  }
+
+  private String loopbackNotice(Optional<String> bind) {
+    OptionalInt any = OptionalInt.of(0);
+    var listen = new Listen(bind, Optional.empty(), Optional.empty(), any, any, any, any);
+    return choose(bind, any).loopbackNotice(listen).orElseThrow();
+  }
+
+  @Test
   void aStartWithoutSettingsListensWhereTheLastOneDid() {
     Listeners first = choose(Optional.of("127.0.0.7"), OptionalInt.of(0));
     assertThat(first.addresses().host()).isEqualTo("127.0.0.7");

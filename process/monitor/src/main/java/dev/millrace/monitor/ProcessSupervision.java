@@ -96,13 +96,17 @@ public final class ProcessSupervision implements Supervision {
   @Override
   public void stop(List<HomeProcess> processes) {
     for (HomeProcess process : processes) {
-      List<ProcessHandle> one = ProcessHandle.of(process.pid()).stream().toList();
-      Processes.stop(one, STOP_WAIT);
-      if (one.stream().anyMatch(Processes::isRunning)) {
+      Optional<ProcessHandle> handle = ProcessHandle.of(process.pid());
+      // A monitor or `millrace local` stops its nodes, but may exit before they have.
+      List<ProcessHandle> all = handle.map(Processes::withItsNodes).orElse(List.of());
+      handle.ifPresent(ProcessHandle::destroy);
+      Processes.await(all, STOP_WAIT);
+      Optional<ProcessHandle> left = all.stream().filter(Processes::isRunning).findFirst();
+      if (left.isPresent()) {
         throw new MillraceException(
             ErrorCode.TIMEOUT,
             "process %s: it is still running after %s s: see %s, or stop it with 'kill -9' (no stored files will be lost)"
-                .formatted(process.pid(), STOP_WAIT.toSeconds(), process.log()));
+                .formatted(left.get().pid(), STOP_WAIT.toSeconds(), process.log()));
       }
     }
   }

@@ -28,15 +28,22 @@ final class Processes {
   /// Returns whether a process is running and isn't a zombie. The JDK considers a process alive
   /// until its parent reaps it, and a container's init process may never reap orphans. In
   /// `/proc/PID/stat`, the state follows the command name in parentheses, so a zombie reads `123
-  /// (java) Z`.
+  /// (java) Z`. That is only the main thread's state, and the process keeps its ports open until its
+  /// other threads have exited too.
   static boolean isRunning(ProcessHandle process) {
     // NOLINT: a FileChannel is several times slower, and this runs several times a second
     try (var file = new FileInputStream("/proc/" + process.pid() + "/stat")) {
       String stat = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
-      return !stat.startsWith(") Z", stat.lastIndexOf(')')) && process.isAlive();
+      boolean zombie = stat.startsWith(") Z", stat.lastIndexOf(')'));
+      return (!zombie || hasSeveralThreads(process)) && process.isAlive();
     } catch (IOException e) {
       return process.isAlive();
     }
+  }
+
+  private static boolean hasSeveralThreads(ProcessHandle process) {
+    String[] threads = procFolder(process.pid()).resolve("task").toFile().list();
+    return threads != null && threads.length > 1;
   }
 
   /// Returns the process that holds a folder's lock, if it is running the given Millrace command.
@@ -44,9 +51,17 @@ final class Processes {
     return Home.holders(folder).stream()
         .filter(holder -> hasOpen(holder.pid(), folder.resolve("lock")))
         .flatMap(holder -> ProcessHandle.of(holder.pid()).stream())
-        .filter(
-            process -> process.info().arguments().map(List::of).orElse(List.of()).contains(command))
+        .filter(process -> runs(process, command))
         .findFirst();
+  }
+
+  /// Returns a process and the nodes that it has started.
+  static List<ProcessHandle> withItsNodes(ProcessHandle process) {
+    return Stream.concat(Stream.of(process), process.descendants().filter(it -> runs(it, "up"))).toList();
+  }
+
+  private static boolean runs(ProcessHandle process, String command) {
+    return process.info().arguments().map(List::of).orElse(List.of()).contains(command);
   }
 
   /// Returns the Millrace systemd unit that started a process, if any.
@@ -95,7 +110,8 @@ final class Processes {
     await(processes, timeout);
   }
 
-  private static void await(List<ProcessHandle> processes, Duration timeout) {
+  /// Waits up to `timeout` for processes to exit.
+ static void await(List<ProcessHandle> processes, Duration timeout) {
     long start = Clock.system().nanoTime();
     while (processes.stream().anyMatch(Processes::isRunning)
         && Clock.system().nanoTime() - start < timeout.toNanos()) {
