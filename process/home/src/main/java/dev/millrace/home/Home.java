@@ -4,7 +4,9 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ProcessLock;
 import dev.millrace.base.Text;
+import dev.millrace.base.Waits;
 import dev.millrace.model.NodeId;
 import dev.millrace.wire.FeatureFormat;
 import java.io.IOException;
@@ -72,13 +74,13 @@ public final class Home implements AutoCloseable {
 
   private final Path folder;
   private final NodeId node;
-  private final HomeLock lock;
+  private final ProcessLock lock;
 
   // Written under this object's lock, together with the file.
   private volatile boolean inCluster;
   private volatile int format;
 
-  private Home(Path folder, NodeId node, int format, boolean inCluster, HomeLock lock) {
+  private Home(Path folder, NodeId node, int format, boolean inCluster, ProcessLock lock) {
     this.format = format;
     this.inCluster = inCluster;
     this.folder = folder;
@@ -92,7 +94,11 @@ public final class Home implements AutoCloseable {
   /// @throws MillraceException HOME_VERSION, ACCESS_DENIED, READ_ONLY, IO_ERROR
   public static Optional<Home> open(Path folder, IdSource ids) {
     HomeFiles.makePrivateFolder(folder);
-    return HomeLock.acquire(lockFile(folder)).map(lock -> openLocked(folder, lock, ids));
+    try {
+      return ProcessLock.tryAcquire(lockFile(folder)).map(lock -> openLocked(folder, lock, ids));
+    } catch (IOException e) {
+      throw HomeFiles.failure("lock", lockFile(folder), e);
+    }
   }
 
   /// Waits until no other process has the home open, and opens it.
@@ -101,7 +107,14 @@ public final class Home implements AutoCloseable {
   /// @return empty if `keepWaiting` returned false
   /// @throws MillraceException INTERRUPTED and the failures of [#open]
   public static Optional<Home> await(Path folder, IdSource ids, BooleanSupplier keepWaiting) {
-    return HomeLock.await(lockFile(folder), keepWaiting).map(lock -> openLocked(folder, lock, ids));
+    try {
+      return ProcessLock.await(lockFile(folder), keepWaiting)
+          .map(lock -> openLocked(folder, lock, ids));
+    } catch (IOException e) {
+      throw HomeFiles.failure("lock", lockFile(folder), e);
+    } catch (InterruptedException e) {
+      throw Waits.interrupted("home " + folder + ": interrupted: try again", e);
+    }
   }
 
   /// Returns the process that has the home open, if the operating system reveals it.
@@ -119,20 +132,20 @@ public final class Home implements AutoCloseable {
     return folder.resolve("lock");
   }
 
-  private static Home openLocked(Path folder, HomeLock lock, IdSource ids) {
+  private static Home openLocked(Path folder, ProcessLock lock, IdSource ids) {
     try {
       HomePermissions.checkHome(folder);
       Home home = read(folder, lock, ids);
       RunningNode.deleteStaleFile(folder);
       return home;
     } catch (RuntimeException e) {
-      lock.close();
+      unlock(folder, lock);
       throw e;
     }
   }
 
   /// Reads the `home` file. In a new home, creates it with a new node id.
-  private static Home read(Path folder, HomeLock lock, IdSource ids) {
+  private static Home read(Path folder, ProcessLock lock, IdSource ids) {
     Path file = folder.resolve("home");
     try {
       String text = Files.readString(file);
@@ -320,6 +333,14 @@ public final class Home implements AutoCloseable {
   /// Releases the home, so that another process can open it.
   @Override
   public void close() {
-    lock.close();
+    unlock(folder, lock);
+  }
+
+  private static void unlock(Path folder, ProcessLock lock) {
+    try {
+      lock.close();
+    } catch (IOException e) {
+      throw HomeFiles.failure("unlock", lockFile(folder), e);
+    }
   }
 }

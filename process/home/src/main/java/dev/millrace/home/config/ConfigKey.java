@@ -19,8 +19,6 @@ enum ConfigKey {
       "api.host",
       Unit.TEXT,
       "127.0.0.1",
-      0,
-      0,
       "The address that the HTTP API listens on. In a cluster, the default is `cluster.listen`. Setting it removes the console's switch for network access."),
   API_PORT(
       "api.port", Unit.COUNT, "9001", 0, 65_535, "The HTTP API port. Use 0 to pick a free port."),
@@ -28,57 +26,41 @@ enum ConfigKey {
       "api.names",
       Unit.TEXTS,
       "[]",
-      0,
-      0,
       "Additional host names that clients may use to reach the API (see [HTTPS](../operations.md#network-access))."),
   API_URL(
       "api.url",
       Unit.TEXT,
       "auto",
-      0,
-      0,
       "The public URL used in links, such as `https://files.example.org` or `https://example.org/millrace`. `auto` uses this node's address."),
   API_PROXIES(
       "api.proxies",
       Unit.TEXTS,
       "[]",
-      0,
-      0,
       "The addresses or networks of reverse proxies whose `X-Forwarded-For` and `X-Forwarded-Proto` are trusted."),
   API_PLAIN_HTTP(
       "api.plain-http",
       Unit.TEXT,
       "local",
-      0,
-      0,
       "Who may use plain HTTP instead of HTTPS for the API, S3 and share links: `local` (this machine and `api.proxies`), `on` (everyone) or `off` (nobody)."),
   API_CERTIFICATE(
       "api.certificate",
       Unit.TEXT,
       "auto",
-      0,
-      0,
       "A PEM file containing the HTTPS certificate and its chain. `auto` uses a self-signed certificate."),
   API_KEY(
       "api.key",
       Unit.TEXT,
       "auto",
-      0,
-      0,
       "A PEM file containing the certificate's private key. `auto` reads it from the certificate file."),
   API_CONSOLE(
       "api.console",
       Unit.TEXT,
       "on",
-      0,
-      0,
       "Whether the API port also serves the console and share links: `on` or `off`."),
   S3_HOST(
       "s3.host",
       Unit.TEXT,
       "auto",
-      0,
-      0,
       "The address that the S3 endpoint listens on. `auto` uses the same address as the API."),
   S3_PORT(
       "s3.port",
@@ -91,36 +73,26 @@ enum ConfigKey {
       "s3.url",
       Unit.TEXT,
       "auto",
-      0,
-      0,
       "The S3 URL shown to users with their access keys, such as `https://s3.example.org`. `auto` uses this node's address."),
   S3_DOMAINS(
       "s3.domains",
       Unit.TEXT,
       "auto",
-      0,
-      0,
       "A comma-separated list of domains for virtual-hosted-style requests (`BUCKET.DOMAIN`), or `none`. `auto` uses `localhost`, `api.names` and the host in `s3.url`."),
   S3_CORS_ORIGINS(
       "s3.cors-origins",
       Unit.TEXTS,
       "[]",
-      0,
-      0,
       "The origins allowed to access buckets that have no CORS rules of their own, such as `https://*.example.org`."),
   S3_DIALECT(
       "s3.dialect",
       Unit.TEXT,
       "aws",
-      0,
-      0,
       "With `minio`, buckets created through S3 use [MinIO's policy semantics](../s3.md#the-dialect-of-a-bucket), and ACL headers are ignored in all buckets."),
   DISKS(
       "storage.disks",
       Unit.PATHS,
       "[]",
-      0,
-      0,
       "Additional data folders, each on a separate disk. The disk that holds the home is also used."),
   HEAD_ROOM(
       "storage.head-room",
@@ -175,15 +147,11 @@ enum ConfigKey {
       "compute.scratch-folder",
       Unit.TEXT,
       "home",
-      0,
-      0,
       "The absolute path of an existing folder for [commands' temporary files](../security.md#folders-and-caches-on-a-worker). `home` uses the node's data directory."),
   SANDBOX_FOLDERS(
       "compute.sandbox-folders",
       Unit.PATHS,
       "[]",
-      0,
-      0,
       "Additional folders on this machine that commands can [read in their sandbox](../security.md#folders-and-caches-on-a-worker)."),
   ENVIRONMENT_CACHE(
       "compute.environment-cache",
@@ -210,15 +178,11 @@ enum ConfigKey {
       "cluster.listen",
       Unit.TEXT,
       "auto",
-      0,
-      0,
       "The address that a cluster node listens on. `auto` uses the address from which this machine reaches the masters. The address and ports are remembered across restarts."),
   ADVERTISE(
       "cluster.advertise",
       Unit.TEXT,
       "auto",
-      0,
-      0,
       "The address or host name that other machines use to reach this node. `auto` uses `cluster.listen`."),
   CONTROL_PORT(
       "cluster.control-port",
@@ -245,8 +209,6 @@ enum ConfigKey {
       "cluster.data-tls",
       Unit.TEXT,
       "auto",
-      0,
-      0,
       "Whether to use TLS for chunk transfers, which are already encrypted: `on`, `off`, or `auto` to use it on public addresses. Set the same value on all nodes."),
   ELECTION_TIMEOUT(
       "cluster.election-timeout",
@@ -273,36 +235,26 @@ enum ConfigKey {
       "monitor.restart-command",
       Unit.TEXT,
       "none",
-      0,
-      0,
       "The shell command that a monitor runs to restart an unresponsive monitor on another machine. `none` disables this."),
   GATEWAYS(
       "monitor.gateways",
       Unit.TEXT,
       "0..0",
-      0,
-      0,
       "The minimum and maximum number of gateways on a machine, such as `1..3`. Its monitor adds gateways on demand."),
   ALERTS_WEBHOOK(
       "alerts.webhook",
       Unit.TEXT,
       "none",
-      0,
-      0,
       "The webhook URL for [alerts](../alerts.md). Masters without one use another master's value."),
   ALERTS_FORMAT(
       "alerts.format",
       Unit.TEXT,
       "slack",
-      0,
-      0,
       "The webhook's message format: `slack`, `teams`, `discord`, `google-chat` or `ntfy`."),
   ALERTS_EMAIL(
       "alerts.email",
       Unit.TEXT,
       "none",
-      0,
-      0,
       "The e-mail address for alerts, which are sent with `sendmail`. Masters without one use another master's value."),
   CACHE_PERCENT(
       "popular.cache-percent",
@@ -360,6 +312,11 @@ enum ConfigKey {
   private final long least;
   private final long most;
   private final String sentence;
+
+  /// Declares a key that isn't a number, and so has no range.
+  ConfigKey(String path, Unit unit, String defaultText, String sentence) {
+    this(path, unit, defaultText, 0, 0, sentence);
+  }
 
   ConfigKey(String path, Unit unit, String defaultText, long least, long most, String sentence) {
     this.path = path;

@@ -306,27 +306,25 @@ public final class ConfigReader {
     // Without `api.key`, the private key is read from the certificate's file.
     return new SiteConfig(
         new Site(names, url, proxies, plainHttp()),
-        isOn(ConfigKey.API_CONSOLE),
+        oneOf(ConfigKey.API_CONSOLE, "on", "off").equals("on"),
         certificate.map(chain -> new KeyFiles(chain, key.orElse(chain))),
         s3(),
         Map.copyOf(signInSettings));
   }
 
   private PlainHttp plainHttp() {
-    return switch (text(ConfigKey.API_PLAIN_HTTP)) {
-      case "local" -> PlainHttp.LOCAL;
-      case "on" -> PlainHttp.ON;
-      case "off" -> PlainHttp.OFF;
-      default ->
-          throw invalidSetting("api.plain-http has an unknown value", "use local, on or off");
-    };
+    return PlainHttp.valueOf(
+        oneOf(ConfigKey.API_PLAIN_HTTP, "local", "on", "off").toUpperCase(Locale.ROOT));
   }
 
-  private boolean isOn(ConfigKey key) {
-    if (!text(key).matches("on|off")) {
-      throw invalidSetting(key.path() + " has an unknown value", "use on or off");
+  private String oneOf(ConfigKey key, String... choices) {
+    List<String> words = List.of(choices);
+    if (!words.contains(text(key))) {
+      String others = String.join(", ", words.subList(0, words.size() - 1));
+      throw invalidSetting(
+          key.path() + " has an unknown value", "use " + others + " or " + words.getLast());
     }
-    return text(key).equals("on");
+    return text(key);
   }
 
   private S3Config s3() {
@@ -343,10 +341,7 @@ public final class ConfigReader {
           "s3.domains contains an invalid host name",
           "use a value such as \"s3.example.org\", without a port");
     }
-    String dialect = text(ConfigKey.S3_DIALECT);
-    if (!dialect.matches("aws|minio")) {
-      throw invalidSetting("s3.dialect has an unknown value", "use aws or minio");
-    }
+    String dialect = oneOf(ConfigKey.S3_DIALECT, "aws", "minio");
     return new S3Config(
         unlessAuto(ConfigKey.S3_HOST),
         anyPort ? OptionalInt.of(0) : port,
@@ -384,6 +379,7 @@ public final class ConfigReader {
   }
 
   private ClusterConfig cluster() {
+    String dataTls = oneOf(ConfigKey.DATA_TLS, "on", "off", "auto");
     return new ClusterConfig(
         new ClusterConfig.Listen(
             textIfSet(ConfigKey.LISTEN),
@@ -398,14 +394,7 @@ public final class ConfigReader {
         Duration.ofSeconds(number(ConfigKey.REPAIR_AFTER)),
         number(ConfigKey.REPAIR_RATE),
         (int) number(ConfigKey.CACHE_PERCENT),
-        switch (text(ConfigKey.DATA_TLS)) {
-          case "on" -> Optional.of(true);
-          case "off" -> Optional.of(false);
-          case "auto" -> Optional.empty();
-          default ->
-              throw invalidSetting(
-                  ConfigKey.DATA_TLS.path() + " has an unknown value", "use on, off or auto");
-        });
+        dataTls.equals("auto") ? Optional.empty() : Optional.of(dataTls.equals("on")));
   }
 
   private MonitorConfig monitor() {
