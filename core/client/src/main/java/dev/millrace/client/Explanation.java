@@ -31,12 +31,6 @@ public record Explanation(
     ancestors = List.copyOf(ancestors);
   }
 
-  /// Creates an explanation without an input folder.
-  public Explanation(
-      JobInfo job, JobInfo computed, int inputCount, List<Input> inputs, List<Ancestor> ancestors) {
-    this(job, computed, inputCount, inputs, ancestors, Optional.empty());
-  }
-
   /// One input of the job that computed the result.
   ///
   /// @param ref the input's exact version

@@ -97,32 +97,6 @@ public interface Files {
       boolean requireFull,
       S3Attributes s3) {
 
-    /// Creates a request without content headers or tags.
-    public PutRequest(
-        BucketName bucket,
-        ObjectKey key,
-        Map<String, String> metadata,
-        Precondition precondition,
-        Optional<Long> expectedBytes,
-        Optional<Bytes> expectedMd5,
-        LongConsumer progress,
-        FileAttributes file,
-        Optional<VersionId> version,
-        boolean requireFull) {
-      this(
-          bucket,
-          key,
-          metadata,
-          precondition,
-          expectedBytes,
-          expectedMd5,
-          progress,
-          file,
-          version,
-          requireFull,
-          S3Attributes.NONE);
-    }
-
     /// Creates a request without file attributes, content headers, tags or a preset version id. It
     /// does not require all copies.
     public PutRequest(
@@ -143,7 +117,8 @@ public interface Files {
           progress,
           FileAttributes.NONE,
           /* version= */ Optional.empty(),
-          /* requireFull= */ false);
+          /* requireFull= */ false,
+          S3Attributes.NONE);
     }
 
     /// Returns a copy with these file attributes.

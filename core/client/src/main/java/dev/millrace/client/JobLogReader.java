@@ -21,7 +21,6 @@ import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskLog;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -149,17 +148,18 @@ public final class JobLogReader {
 
   private List<Listed> unreadLogs() {
     long start = Clock.system().nanoTime();
-    List<Listed> unread = new ArrayList<>();
-    var all = ListRequest.all(BucketName.LOGS, job + "/" + only.map(task -> task + "/").orElse(""));
-    all.entries(files::list)
-        .filter(entry -> !readLogs.contains(entry.version()))
-        .forEach(unread::add);
+    List<Listed> unread =
+        ListRequest.all(BucketName.LOGS, job + "/" + only.map(task -> task + "/").orElse(""))
+            .entries(files::list)
+            .filter(entry -> !readLogs.contains(entry.version()))
+            .sorted(Comparator.comparing(entry -> LogName.parse(entry.key()), LogName.ORDER))
+            .toList();
     // Once a listing needs several pages, list less often. If this one took 200 ms, the next may
     // start 2 seconds after this one did.
     if (readLogs.size() > Limits.PAGE_ENTRIES) {
       nextListingNanos = start + LISTING_SHARE * (Clock.system().nanoTime() - start);
     }
-    unread.sort(Comparator.comparing(entry -> LogName.parse(entry.key()), LogName.ORDER));
+
     return unread;
   }
 

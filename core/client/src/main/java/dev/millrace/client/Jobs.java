@@ -90,30 +90,6 @@ public interface Jobs {
       prefixes = List.copyOf(prefixes);
     }
 
-    /// Creates a request that keeps outputs whose inputs no longer exist.
-    public JobRequest(
-        Program program,
-        List<ObjectRef> inputs,
-        List<String> labels,
-        Optional<BucketName> outputBucket,
-        Optional<ObjectKey> outputKey,
-        JobOptions options,
-        Reuse reuse,
-        List<PrefixInput> prefixes,
-        Optional<JobOwner> owner) {
-      this(
-          program,
-          inputs,
-          labels,
-          outputBucket,
-          outputKey,
-          options,
-          reuse,
-          prefixes,
-          owner,
-          Orphans.KEEP);
-    }
-
     /// Creates a request without an owner, which keeps outputs whose inputs no longer exist.
     public JobRequest(
         Program program,
@@ -133,7 +109,8 @@ public interface Jobs {
           options,
           reuse,
           prefixes,
-          Optional.empty());
+          Optional.empty(),
+          Orphans.KEEP);
     }
 
     /// Returns a copy with other sandbox settings, which consist of a level and a `trusted` flag.
@@ -256,6 +233,19 @@ public interface Jobs {
   /// `atMost` has passed, and returns the current progress. The number increases as the progress
   /// changes, so pass the last one that you have seen.
   JobProgress await(JobId id, long revision, Duration atMost);
+
+  /// Waits until a job has ended, and returns its final progress.
+  ///
+  /// @param known the latest progress that the caller has
+  /// @param meanwhile runs at least twice a second, and may throw to stop waiting
+  default JobProgress awaitEnd(JobProgress known, Runnable meanwhile) {
+    JobProgress progress = known;
+    while (!progress.job().state().ended()) {
+      meanwhile.run();
+      progress = await(known.job().id(), progress.revision(), Duration.ofMillis(500));
+    }
+    return progress;
+  }
 
   /// Streams the job's result to `sink` in order, as its parts become available. Returns once the
   /// job has succeeded and everything is written. Fails with JOB_FAILED, which includes the job's

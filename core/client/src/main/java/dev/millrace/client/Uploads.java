@@ -35,17 +35,7 @@ public interface Uploads {
       long lengthBytes,
       Optional<Instant> modified,
       String metadata,
-      Optional<Long> cutoff) {
-    /// An upload that replaces any file with its key.
-    public NewUpload(
-        BucketName bucket,
-        ObjectKey key,
-        long lengthBytes,
-        Optional<Instant> modified,
-        String metadata) {
-      this(bucket, key, lengthBytes, modified, metadata, Optional.empty());
-    }
-  }
+      Optional<Long> cutoff) {}
 
   /// Begins an upload. The upload of an empty file is finished at once. Fails with NO_SUCH_BUCKET
   /// or TOO_LARGE.

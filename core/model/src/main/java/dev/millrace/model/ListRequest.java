@@ -2,6 +2,7 @@ package dev.millrace.model;
 
 import dev.millrace.base.Check;
 import dev.millrace.base.Limits;
+import dev.millrace.model.catalog.Page;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -39,6 +40,19 @@ public record ListRequest(
     return new ListRequest(bucket, prefix, "", false, Optional.empty(), Limits.PAGE_ENTRIES);
   }
 
+  /// The first page of all versions and delete markers under `prefix`.
+  public static ListRequest versions(BucketName bucket, String prefix) {
+    return all(bucket, prefix).withVersions(true);
+  }
+
+  public ListRequest withVersions(boolean all) {
+    return new ListRequest(bucket, prefix, delimiter, all, after, limit);
+  }
+
+  public ListRequest delimitedBy(String text) {
+    return new ListRequest(bucket, prefix, text, allVersions, after, limit);
+  }
+
   public ListRequest from(Cursor cursor) {
     return new ListRequest(bucket, prefix, delimiter, allVersions, Optional.of(cursor), limit);
   }
@@ -49,11 +63,7 @@ public record ListRequest(
 
   /// Returns this page and all later ones. The first is fetched at once, and the others on demand.
   public Stream<ListPage> pages(Function<ListRequest, ListPage> list) {
-    return Stream.iterate(
-            Optional.of(list.apply(this)),
-            Optional::isPresent,
-            page -> page.flatMap(ListPage::next).map(this::from).map(list))
-        .map(Optional::orElseThrow);
+    return Page.chain(list.apply(this), page -> page.next().map(this::from).map(list));
   }
 
   /// The entries of all [#pages].

@@ -104,8 +104,7 @@ final class CompletionCommand implements Command {
     }
     BucketName bucket = new BucketName(typed.substring(0, slash));
     ListRequest request =
-        new ListRequest(
-            bucket, typed.substring(slash + 1), "/", false, Optional.empty(), MAX_NAMES);
+        ListRequest.all(bucket, typed.substring(slash + 1)).delimitedBy("/").limitedTo(MAX_NAMES);
     StoredListing listing = new StoredListing(files, request);
     return listing.stream().limit(MAX_NAMES).map(item -> bucket + "/" + item.name()).toList();
   }

@@ -424,7 +424,8 @@ public final class MemoryJobs implements Jobs {
         job,
         spec.inputs().size(),
         inputs,
-        List.of(new Explanation.Ancestor(new JobId(new Id128(0, 99)), true)));
+        List.of(new Explanation.Ancestor(new JobId(new Id128(0, 99)), true)),
+        Optional.empty());
   }
 
   @Override

@@ -356,8 +356,7 @@ final class ObjectRoutes {
     ObjectRef source = VersionJson.ref(body.object("source"));
     BucketName bucket = new BucketName(body.text("bucket"));
     ObjectKey key = new ObjectKey(body.text("key"));
-    Optional<FileAttributes> file =
-        body.has("file") ? Optional.of(FileJson.read(body.object("file"))) : Optional.empty();
+    Optional<FileAttributes> file = body.optionalObject("file", FileJson::read);
     boolean ifCurrent = exchange.query().flag("ifCurrent");
     if (exchange.query().flag("move")) {
       if (file.isPresent() || ifCurrent) {

@@ -71,9 +71,7 @@ final class PutHeaders {
     return new S3Attributes(
         json.has("headers") ? json.textMap("headers") : Map.of(),
         json.has("tags") ? json.textMap("tags") : Map.of(),
-        json.has("imported")
-            ? Optional.of(ImportJson.read(json.object("imported")))
-            : Optional.empty());
+        json.optionalObject("imported", ImportJson::read));
   }
 
   private static boolean requireFull(Exchange exchange) {

@@ -131,7 +131,7 @@ final class UploadRoutes {
                 ? action.run(routes, exchange, path.getOrDefault("id", ""))
                 : wrongVersionResponse();
       } catch (MillraceException e) {
-        response = failure(e);
+        response = Json.error(e);
       }
       respond(exchange, response);
     };
@@ -164,7 +164,7 @@ final class UploadRoutes {
       }
       return with(empty(CREATED, progress(upload)), location);
     } catch (MillraceException e) {
-      return with(failure(e), location);
+      return with(Json.error(e), location);
     }
   }
 
@@ -260,10 +260,6 @@ final class UploadRoutes {
   private static Response wrongContentTypeResponse() {
     String message = "header Content-Type: not that of an upload: send " + BYTES_TYPE;
     return Json.error(UNSUPPORTED_MEDIA_TYPE, ErrorCode.INVALID_ARGUMENT, message);
-  }
-
-  private static Response failure(MillraceException e) {
-    return Json.error(e);
   }
 
   private static Response empty(int status, Map<String, String> headers) {

@@ -266,7 +266,8 @@ final class FakeJobs implements Jobs {
                 ObjectRef.current(new BucketName("box"), new ObjectKey("gone")),
                 "",
                 Optional.empty())),
-        List.of(new Explanation.Ancestor(id, true), new Explanation.Ancestor(id, false)));
+        List.of(new Explanation.Ancestor(id, true), new Explanation.Ancestor(id, false)),
+        Optional.empty());
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.millrace.balancer.reuse.JobContent;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.Jobs.Orphans;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobProgress;
@@ -106,7 +107,8 @@ final class ReservationsTest {
                 new JobOptions(limits, false, Priority.NORMAL),
                 JobRequest.Reuse.FRESH,
                 List.of(),
-                Optional.empty()))
+                Optional.empty(),
+                Orphans.KEEP))
         .job()
         .id();
   }

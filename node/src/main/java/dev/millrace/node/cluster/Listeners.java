@@ -130,7 +130,8 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
     return Optional.of(
         configured.bind().orElse(AUTO).equals(AUTO)
             ? "only this machine can reach it: start it with --listen ADDRESS so that other machines can join"
-            : "only this machine can reach it, because %s is a loopback address: use this machine's network address instead so that other machines can join".formatted(addresses.host()));
+            : "only this machine can reach it, because %s is a loopback address: use this machine's network address instead so that other machines can join"
+                .formatted(addresses.host()));
   }
 
   /// Whether a host stands for all addresses of this machine.

@@ -222,7 +222,8 @@ final class AccessReviewTest extends AbstractS3LabTest {
     lab.node()
         .call(
             BackupOperations.ADD_TARGET,
-            new BackupOperations.AddTarget(target.target(), Map.of(), Optional.empty()));
+            new BackupOperations.AddTarget(
+                target.target(), Map.of(), Optional.empty(), Optional.empty(), Optional.empty()));
     List<AccessEntry> entries = entries("kira/in/a");
     lab.node().call(BackupOperations.SEALED_TARGET, target);
     lab.node().call(BackupOperations.REMOVE_TARGET, target);

@@ -172,6 +172,7 @@ final class FileAuditTest extends AbstractS3LabTest {
                   bucket,
                   "out/" + ward + "/",
                   Optional.of("standard"),
+                  Optional.empty(),
                   Optional.empty()));
       AbstractRulesTest.settle(lab.node(), ward);
     }

@@ -185,13 +185,17 @@ final class Frontends {
   }
 
   private static void upload(Millrace who, ObjectRef file) {
-    who.uploads().create(new Uploads.NewUpload(file.bucket(), file.key(), 1, Optional.empty(), ""));
+    who.uploads()
+        .create(
+            new Uploads.NewUpload(
+                file.bucket(), file.key(), 1, Optional.empty(), "", Optional.empty()));
   }
 
   private static void purge(Millrace who, ObjectRef file) {
     who.call(
         TrashOperations.PURGE,
-        new TrashOperations.Purge(KeyScope.of(file.bucket(), file.key()), Optional.empty()));
+        new TrashOperations.Purge(
+            KeyScope.of(file.bucket(), file.key()), Optional.empty(), Optional.empty()));
   }
 
   static void move(Millrace who, ObjectRef from, ObjectRef to) {
@@ -268,7 +272,8 @@ final class Frontends {
             output.bucket(),
             folder(output),
             Optional.empty(),
-            Optional.of(JobJson.withoutFiles(SORT, JobOptions.USUAL))));
+            Optional.of(JobJson.withoutFiles(SORT, JobOptions.USUAL)),
+            Optional.empty()));
   }
 
   private static String folder(ObjectRef file) {

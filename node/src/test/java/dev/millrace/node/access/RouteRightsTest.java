@@ -330,6 +330,7 @@ final class RouteRightsTest {
             file.bucket(),
             "out/",
             Optional.of("vitals"),
+            Optional.empty(),
             Optional.empty()));
     var credentials = anna.call(AccountOperations.LIST_CREDENTIALS, new OfUser(Optional.empty()));
     // The run has the ID of the credential, so that `{id}` stands for both.
@@ -361,7 +362,9 @@ final class RouteRightsTest {
     var upload =
         inProcess("anna")
             .uploads()
-            .create(new Uploads.NewUpload(file.bucket(), file.key(), 4, Optional.empty(), ""));
+            .create(
+                new Uploads.NewUpload(
+                    file.bucket(), file.key(), 4, Optional.empty(), "", Optional.empty()));
     for (ObjectInfo version :
         List.of(
             file,

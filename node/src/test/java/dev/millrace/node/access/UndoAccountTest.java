@@ -327,7 +327,9 @@ final class UndoAccountTest extends AbstractS3LabTest {
                 "keep finn --files by-requests"))
         .allSatisfy(line -> assertThat(run("finn", 1, line)).contains("--allow destroy"));
     run("finn", 0, "rm finn/out/a");
-    var trash = new TrashOperations.Purge(new KeyScope(old.bucket(), "out/"), Optional.empty());
+    var trash =
+        new TrashOperations.Purge(
+            new KeyScope(old.bucket(), "out/"), Optional.empty(), Optional.empty());
     assertFails(ACCESS_DENIED, () -> finn.call(TrashOperations.PURGE, trash));
     assertThat(
             List.of(

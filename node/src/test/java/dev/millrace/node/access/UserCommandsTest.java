@@ -107,7 +107,12 @@ final class UserCommandsTest {
         uploads
             .create(
                 new Uploads.NewUpload(
-                    new BucketName("anna"), new ObjectKey("scan"), 9, Optional.empty(), ""))
+                    new BucketName("anna"),
+                    new ObjectKey("scan"),
+                    9,
+                    Optional.empty(),
+                    "",
+                    Optional.empty()))
             .id();
     uploads.append(id, 0, Optional.empty(), new ByteArrayInputStream(new byte[5]));
     assertThat(run("anna", 0, "du")).contains("'anna': unfinished uploads take another 5 B");

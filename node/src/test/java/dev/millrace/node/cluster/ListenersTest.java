@@ -46,7 +46,9 @@ final class ListenersTest {
   @Test
   void listenIsSuggestedOnlyToThoseWhoHaveNotUsedIt() {
     assertThat(loopbackNotice(Optional.empty())).contains("start it with --listen ADDRESS");
-    assertThat(loopbackNotice(Optional.of("127.0.0.7"))).contains("127.0.0.7 is a loopback address").doesNotContain("--listen");
+    assertThat(loopbackNotice(Optional.of("127.0.0.7")))
+        .contains("127.0.0.7 is a loopback address")
+        .doesNotContain("--listen");
   }
 
   private String loopbackNotice(Optional<String> bind) {

@@ -488,7 +488,8 @@ final class ConsoleJobFormTest {
                 LAB,
                 name + "-out/",
                 Optional.empty(),
-                Optional.of(JobJson.withoutFiles(program, JobOptions.USUAL))));
+                Optional.of(JobJson.withoutFiles(program, JobOptions.USUAL)),
+                Optional.empty()));
   }
 
   private static RuleDefinition rule(String name) {

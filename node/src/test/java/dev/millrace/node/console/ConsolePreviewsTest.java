@@ -319,7 +319,8 @@ final class ConsolePreviewsTest {
         .node()
         .call(
             BackupOperations.ADD_TARGET,
-            new BackupOperations.AddTarget(disk.toString(), Map.of(), Optional.empty()));
+            new BackupOperations.AddTarget(
+                disk.toString(), Map.of(), Optional.empty(), Optional.empty(), Optional.empty()));
     console
         .node()
         .call(

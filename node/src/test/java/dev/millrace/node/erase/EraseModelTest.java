@@ -88,7 +88,11 @@ final class EraseModelTest {
         node.call(
                 BackupOperations.ADD_TARGET,
                 new BackupOperations.AddTarget(
-                    temp.resolve("usb").toString(), Map.of(), Optional.empty()))
+                    temp.resolve("usb").toString(),
+                    Map.of(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty()))
             .target();
     for (String patient : PATIENTS) {
       Lab.put(node, "lab/" + patient, recording(patient));
@@ -289,7 +293,16 @@ final class EraseModelTest {
     finish(
         StartBackupTask.get(
             target,
-            new GetFiles(Optional.empty(), "lab/", List.of(), folder, false, false, false)));
+            new GetFiles(
+                Optional.empty(),
+                "lab/",
+                List.of(),
+                folder,
+                false,
+                false,
+                false,
+                Optional.empty(),
+                Optional.empty())));
     saved.forEach((name, patients) -> {
       model.put(folder + Lab.ref(name).key(), patients);
       sources.put(folder + Lab.ref(name).key(), List.of(name));

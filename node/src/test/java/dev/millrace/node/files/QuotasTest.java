@@ -143,7 +143,12 @@ final class QuotasTest {
     return uploads
         .create(
             new Uploads.NewUpload(
-                new BucketName("bert"), new ObjectKey("resumed"), bytes, Optional.empty(), ""))
+                new BucketName("bert"),
+                new ObjectKey("resumed"),
+                bytes,
+                Optional.empty(),
+                "",
+                Optional.empty()))
         .id();
   }
 

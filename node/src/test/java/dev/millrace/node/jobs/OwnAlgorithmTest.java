@@ -209,6 +209,7 @@ final class OwnAlgorithmTest {
                 bucket,
                 "out/",
                 Optional.of(TemplateJson.toJobArgument(template)),
+                Optional.empty(),
                 Optional.empty()));
     assertThat(cohort()).contains("script:rows_unit,script:rows_value").endsWith(",n,20\n");
     assertThat(console.node().files().list(ListRequest.all(bucket, "out/a/cleaned")).entries())

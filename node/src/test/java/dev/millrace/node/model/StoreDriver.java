@@ -189,7 +189,8 @@ final class StoreDriver implements AutoCloseable {
               ? confirm(read(post("purge-dialog", it.folder()))).text()
               : api.call(
                   TrashOperations.PURGE,
-                  new TrashOperations.Purge(scope(it.folder()), Optional.empty()));
+                  new TrashOperations.Purge(
+                      scope(it.folder()), Optional.empty(), Optional.empty()));
       case Erase it ->
           it.via() == Via.CONSOLE
               ? confirm(post("erase-dialog", it.path())).text()
@@ -383,7 +384,8 @@ final class StoreDriver implements AutoCloseable {
                 .filter(answer -> answer != Conflicts.CANCEL)
                 .map(answer -> MoveOperations.OnConflict.valueOf(answer.name())),
             false,
-            move.conflicts() != Conflicts.CANCEL);
+            move.conflicts() != Conflicts.CANCEL,
+            Optional.empty());
     MoveOperations.Plan said = api.call(MoveOperations.PLAN, request);
     plan =
         Optional.of(
@@ -477,7 +479,8 @@ final class StoreDriver implements AutoCloseable {
                     output.bucket(),
                     output.path(),
                     Optional.empty(),
-                    Optional.of(JobJson.withoutFiles(sort, JobOptions.USUAL))));
+                    Optional.of(JobJson.withoutFiles(sort, JobOptions.USUAL)),
+                    Optional.empty()));
     rules.put(rule.id(), name);
     return status;
   }

@@ -85,7 +85,8 @@ public abstract class AbstractRulesTest {
         bucket,
         output,
         Optional.empty(),
-        Optional.of(JobJson.withoutFiles(program, JobOptions.USUAL)));
+        Optional.of(JobJson.withoutFiles(program, JobOptions.USUAL)),
+        Optional.empty());
   }
 
   /// @param program absent for an analysis

@@ -64,7 +64,16 @@ final class RuleFeedTest extends AbstractFeedTest {
         .call(
             RuleOperations.ADD_RULE,
             new RuleDefinition(
-                name, bucket, "in/", List.of(), List.of(), Lab.LAB, name + "/", template, job));
+                name,
+                bucket,
+                "in/",
+                List.of(),
+                List.of(),
+                Lab.LAB,
+                name + "/",
+                template,
+                job,
+                Optional.empty()));
     settle();
   }
 

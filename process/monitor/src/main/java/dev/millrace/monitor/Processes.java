@@ -28,8 +28,8 @@ final class Processes {
   /// Returns whether a process is running and isn't a zombie. The JDK considers a process alive
   /// until its parent reaps it, and a container's init process may never reap orphans. In
   /// `/proc/PID/stat`, the state follows the command name in parentheses, so a zombie reads `123
-  /// (java) Z`. That is only the main thread's state, and the process keeps its ports open until its
-  /// other threads have exited too.
+  /// (java) Z`. That is only the main thread's state, and the process keeps its ports open until
+  /// its other threads have exited too.
   static boolean isRunning(ProcessHandle process) {
     // NOLINT: a FileChannel is several times slower, and this runs several times a second
     try (var file = new FileInputStream("/proc/" + process.pid() + "/stat")) {
@@ -57,7 +57,8 @@ final class Processes {
 
   /// Returns a process and the nodes that it has started.
   static List<ProcessHandle> withItsNodes(ProcessHandle process) {
-    return Stream.concat(Stream.of(process), process.descendants().filter(it -> runs(it, "up"))).toList();
+    return Stream.concat(Stream.of(process), process.descendants().filter(it -> runs(it, "up")))
+        .toList();
   }
 
   private static boolean runs(ProcessHandle process, String command) {
@@ -111,7 +112,7 @@ final class Processes {
   }
 
   /// Waits up to `timeout` for processes to exit.
- static void await(List<ProcessHandle> processes, Duration timeout) {
+  static void await(List<ProcessHandle> processes, Duration timeout) {
     long start = Clock.system().nanoTime();
     while (processes.stream().anyMatch(Processes::isRunning)
         && Clock.system().nanoTime() - start < timeout.toNanos()) {

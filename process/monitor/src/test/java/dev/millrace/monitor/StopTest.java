@@ -21,9 +21,13 @@ final class StopTest {
     Path closed = folder.resolve("closed");
     String node = "echo started; sleep 0.5; : > \"$0\"";
     Process monitor =
-        new ProcessBuilder("/bin/sh", "-c", "/bin/sh -c \"$0\" \"$1\" up & wait", node, closed.toString()).start();
+        new ProcessBuilder(
+                "/bin/sh", "-c", "/bin/sh -c \"$0\" \"$1\" up & wait", node, closed.toString())
+            .start();
     assertThat(monitor.inputReader().readLine()).isEqualTo("started");
-    var process = new HomeProcess("monitor", monitor.pid(), Optional.empty(), Optional.empty(), Optional.empty(), folder);
+    var process =
+        new HomeProcess(
+            "monitor", monitor.pid(), Optional.empty(), Optional.empty(), Optional.empty(), folder);
 
     new ProcessSupervision(Clock.system()).stop(List.of(process));
 

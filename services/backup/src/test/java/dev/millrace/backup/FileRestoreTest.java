@@ -93,7 +93,9 @@ final class FileRestoreTest {
                 to,
                 given.contains("versions"),
                 given.contains("replace"),
-                given.contains("dry"))));
+                given.contains("dry"),
+                Optional.empty(),
+                Optional.empty())));
   }
 
   @Test

@@ -172,6 +172,8 @@ final class SavedStore implements AutoCloseable {
             Optional.empty(),
             Optional.of(keep),
             Optional.of(dryRun),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
   }
 

@@ -105,7 +105,8 @@ public abstract class AbstractFilesStoreTest {
             true,
             Optional.of(OnConflict.REPLACE),
             false,
-            true),
+            true,
+            Optional.empty()),
         _ -> {});
   }
 

@@ -30,7 +30,8 @@ final class TrashTest extends AbstractFilesStoreTest {
   }
 
   private static Purged purge(Millrace caller, String path) {
-    return caller.call(TrashOperations.PURGE, new Purge(scope(path), Optional.empty()));
+    return caller.call(
+        TrashOperations.PURGE, new Purge(scope(path), Optional.empty(), Optional.empty()));
   }
 
   private Purged purgeAsPlanned(PurgePlan plan) {
@@ -102,7 +103,9 @@ final class TrashTest extends AbstractFilesStoreTest {
     IntStream.range(1000, 1501).forEach(i -> delete("lab/" + i));
     Purged first = purge(store, "lab/");
     assertThat(first).isEqualTo(new Purged(500, 0, Optional.of("1499")));
-    assertThat(store.call(TrashOperations.PURGE, new Purge(scope("lab/"), first.next())))
+    assertThat(
+            store.call(
+                TrashOperations.PURGE, new Purge(scope("lab/"), first.next(), Optional.empty())))
         .isEqualTo(new Purged(1, 0, Optional.empty()));
   }
 

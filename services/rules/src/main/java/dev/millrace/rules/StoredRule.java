@@ -1,11 +1,8 @@
 package dev.millrace.rules;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.api.JobJson;
-import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.operation.RuleOperations.RuleDefinition;
 import dev.millrace.client.operation.RuleOperations.RuleOptions;
 import dev.millrace.model.BucketName;
@@ -72,7 +69,7 @@ record StoredRule(
   }
 
   private static Optional<JobRequest> job(RuleDefinition rule) {
-    return rule.job().map(json -> JobJson.request(JsonObject.parse(json.getBytes(UTF_8))));
+    return rule.job().map(JobJson::request);
   }
 
   /// Returns the name of the rule's single output, if it runs one query over all its files.

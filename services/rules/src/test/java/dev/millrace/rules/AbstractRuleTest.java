@@ -132,7 +132,16 @@ abstract class AbstractRuleTest {
   final RuleDefinition definition(
       String name, BucketName outputBucket, Optional<String> template, Optional<String> job) {
     return new RuleDefinition(
-        name, bucket, "in/", List.of(), List.of(), outputBucket, "out/", template, job);
+        name,
+        bucket,
+        "in/",
+        List.of(),
+        List.of(),
+        outputBucket,
+        "out/",
+        template,
+        job,
+        Optional.empty());
   }
 
   static Optional<String> job(Program program) {

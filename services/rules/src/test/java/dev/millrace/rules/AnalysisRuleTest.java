@@ -52,6 +52,7 @@ final class AnalysisRuleTest extends AbstractRuleTest {
             bucket,
             "out/",
             Optional.of("standard"),
+            Optional.empty(),
             Optional.empty()));
     put("in/bed.csv", TABLE);
     put("in/doubt.csv", TABLE.replace("2026-03-14T", "03/04/2026 "));

@@ -105,7 +105,8 @@ public final class AccountShares {
                     FileKind.of(file.path()),
                     current.map(Listed::sizeBytes),
                     current.map(Listed::createdMillis),
-                    Optional.of(row.key()))
+                    Optional.of(row.key()),
+                    /* symbolicLink= */ Optional.empty())
                 .withSymbolicLink(current.filter(it -> it.file().link()).isPresent()));
       }
     }

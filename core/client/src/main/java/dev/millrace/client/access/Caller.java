@@ -47,20 +47,6 @@ public record Caller(
     grants = List.copyOf(grants);
   }
 
-  /// A caller whose request is not known to be confidential.
-  public Caller(
-      String id,
-      String name,
-      Role role,
-      boolean mayRunCommands,
-      List<Grant> grants,
-      String address,
-      String credential,
-      Optional<KeyLimit> limit,
-      Optional<String> policy) {
-    this(id, name, role, mayRunCommands, grants, address, credential, limit, policy, false);
-  }
-
   /// Creates a caller with all of its account's permissions.
   public Caller(
       String id,
@@ -78,8 +64,9 @@ public record Caller(
         grants,
         address,
         credential,
-        Optional.empty(),
-        Optional.empty());
+        /* limit= */ Optional.empty(),
+        /* policy= */ Optional.empty(),
+        /* confidential= */ false);
   }
 
   /// Creates a caller that presented no credential.

@@ -25,7 +25,7 @@ public final class FileJson {
 
   /// Reads the field `file` of a version. A version without it has no attributes.
   public static FileAttributes in(JsonObject version) {
-    return version.has("file") ? read(version.object("file")) : FileAttributes.NONE;
+    return version.optionalObject("file", FileJson::read).orElse(FileAttributes.NONE);
   }
 
   /// Reads file attributes. Fails with INVALID_ARGUMENT.
@@ -35,7 +35,7 @@ public final class FileJson {
         json.has("kind") ? json.parsed("kind", FileJson::kind) : FileAttributes.Kind.FILE,
         json.optionalParsed("modified", FileJson::time),
         json.optionalParsed("mode", FileAttributes::mode),
-        json.has("sparse") && json.flag("sparse"));
+        json.isSet("sparse"));
   }
 
   /// Returns `file` or `link`.

@@ -9,7 +9,6 @@ import dev.millrace.model.VersionId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Encodes the `imported` field of the header [ApiNames#S3_ATTRIBUTES], which holds the attributes
@@ -77,7 +76,7 @@ public final class ImportJson {
             .flatMap(ImportJson::sizes)
             .limit(S3Attributes.Imported.MOST_PARTS + 1L)
             .toList(),
-        json.has("lock") ? Optional.of(lock(json.object("lock"))) : Optional.empty());
+        json.optionalObject("lock", ImportJson::lock));
   }
 
   private static Stream<Long> sizes(String run) {

@@ -101,6 +101,11 @@ public final class JobJson {
     return new String(of(request).bytes(), UTF_8);
   }
 
+  /// Decodes what [#withoutFiles] has written.
+  public static JobRequest request(String json) {
+    return request(JsonObject.parse(json.getBytes(UTF_8)));
+  }
+
   /// Reads a request that may have `rows`, a table of parameters, in place of inputs. The command
   /// then runs once for each row.
   ///
@@ -137,7 +142,7 @@ public final class JobJson {
   private static Orphans orphans(JsonObject request) {
     boolean local = request.has("options") && request.object("options").has("localFolders");
     return new Orphans(
-        request.has("prune") && request.flag("prune"),
+        request.isSet("prune"),
         local
             ? request.object("options").objects("localFolders", JobJson::keySelection)
             : List.of());
@@ -145,32 +150,25 @@ public final class JobJson {
 
   /// Returns a new object that contains the owner, if there is one.
   private static JsonObject withOwner(Optional<JobOwner> owner) {
-    JsonObject json = new JsonObject();
-    owner.ifPresent(
-        it -> json.with("owner", new JsonObject().with("id", it.id()).with("name", it.name())));
-    return json;
+    return new JsonObject()
+        .withOptional(
+            "owner", owner, it -> new JsonObject().with("id", it.id()).with("name", it.name()));
   }
 
   private static Optional<JobOwner> owner(JsonObject json) {
-    if (!json.has("owner")) {
-      return Optional.empty();
-    }
-    JsonObject owner = json.object("owner");
-    return Optional.of(new JobOwner(owner.text("id"), owner.text("name")));
+    return json.optionalObject("owner", it -> new JobOwner(it.text("id"), it.text("name")));
   }
 
   /// Encodes an input that stands for all files under a key prefix. `before` is the number of
   /// individually listed inputs that precede these files, `labelHead` is prepended to each key to
   /// form its label, and `only` filters the keys.
   private static JsonObject of(PrefixInput prefix) {
-    JsonObject json =
-        new JsonObject()
-            .with("before", prefix.before())
-            .with("bucket", prefix.bucket().value())
-            .with("prefix", prefix.prefix())
-            .with("labelHead", prefix.labelHead());
-    prefix.only().ifPresent(only -> json.with("only", of(only)));
-    return json;
+    return new JsonObject()
+        .with("before", prefix.before())
+        .with("bucket", prefix.bucket().value())
+        .with("prefix", prefix.prefix())
+        .with("labelHead", prefix.labelHead())
+        .withOptional("only", prefix.only(), JobJson::of);
   }
 
   private static JsonObject of(KeySelection only) {
@@ -187,7 +185,7 @@ public final class JobJson {
         new BucketName(json.text("bucket")),
         json.text("prefix"),
         json.text("labelHead"),
-        json.has("only") ? Optional.of(keySelection(json.object("only"))) : Optional.empty());
+        json.optionalObject("only", JobJson::keySelection));
   }
 
   private static KeySelection keySelection(JsonObject json) {
@@ -229,7 +227,7 @@ public final class JobJson {
             .withOptional("remainingMostMillis", progress.remaining().map(Remaining::mostMillis))
             .withOptional("stall", progress.stall())
             .with("outputBytes", progress.outputBytes());
-    progress.spread().ifPresent(spread -> json.with("spread", WorkJson.of(spread)));
+    json.withOptional("spread", progress.spread(), WorkJson::of);
     if (!progress.notes().isEmpty()) {
       json.withTexts("notes", progress.notes());
     }
@@ -250,7 +248,7 @@ public final class JobJson {
         remaining(json),
         json.optionalText("stall"),
         json.number("outputBytes"),
-        json.has("spread") ? Optional.of(WorkJson.spread(json.object("spread"))) : Optional.empty(),
+        json.optionalObject("spread", WorkJson::spread),
         json.has("notes") ? json.texts("notes") : List.of());
   }
 
@@ -299,15 +297,12 @@ public final class JobJson {
             .withOptional("failure", job.failure())
             .withObjects("failures", job.failures(), ProgramJson::of);
     ProgramJson.withErrorInfo(json, job.errorInfo());
-    job.provenance().ifPresent(from -> json.with("provenance", ProvenanceJson.of(from)));
-    job.files()
-        .ifPresent(files ->
-            json.with(
-                "files",
-                new JsonObject()
-                    .with("count", files.count())
-                    .with("sizeBytes", files.sizeBytes())));
-    job.stepResult().ifPresent(result -> json.with("stepResult", StepJson.of(result)));
+    json.withOptional("provenance", job.provenance(), ProvenanceJson::of);
+    json.withOptional(
+        "files",
+        job.files(),
+        it -> new JsonObject().with("count", it.count()).with("sizeBytes", it.sizeBytes()));
+    json.withOptional("stepResult", job.stepResult(), StepJson::of);
     return json;
   }
 
@@ -331,9 +326,7 @@ public final class JobJson {
         json.optionalParsed("output", VersionId::parse),
         json.optionalText("failure"),
         json.objects("failures", ProgramJson::failure),
-        json.has("provenance")
-            ? Optional.of(ProvenanceJson.provenance(json.object("provenance")))
-            : Optional.empty(),
+        json.optionalObject("provenance", ProvenanceJson::provenance),
         json.has("files") ? Optional.of(files(json)) : Optional.empty(),
         ProgramJson.errorInfo(json));
   }
@@ -343,8 +336,6 @@ public final class JobJson {
     return new JobFiles(
         files.integer("count"),
         files.number("sizeBytes"),
-        job.has("stepResult")
-            ? Optional.of(StepJson.result(job.object("stepResult")))
-            : Optional.empty());
+        job.optionalObject("stepResult", StepJson::result));
   }
 }

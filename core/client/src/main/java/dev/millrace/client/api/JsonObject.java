@@ -5,7 +5,6 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import java.io.ByteArrayOutputStream;
-import java.io.OutputStream;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -227,6 +226,13 @@ public final class JsonObject {
     return this;
   }
 
+  /// Adds an object if there is a value.
+  public <T> JsonObject withOptional(
+      String name, Optional<T> value, Function<T, JsonObject> write) {
+    value.ifPresent(present -> put(name, write.apply(present)));
+    return this;
+  }
+
   private JsonObject put(String name, Object value) {
     fields.put(name, value);
     return this;
@@ -262,6 +268,15 @@ public final class JsonObject {
 
   public JsonObject object(String name) {
     return required(name, JsonObject.class, "an object");
+  }
+
+  /// Reads a flag that is false if it is missing.
+  public boolean isSet(String name) {
+    return has(name) && flag(name);
+  }
+
+  public <T> Optional<T> optionalObject(String name, Function<JsonObject, T> read) {
+    return has(name) ? Optional.of(read.apply(object(name))) : Optional.empty();
   }
 
   public Optional<String> optionalText(String name) {
@@ -364,16 +379,12 @@ public final class JsonObject {
   /// @throws MillraceException INVALID_ARGUMENT when a text is not valid Unicode
   public byte[] bytes() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    writeTo(out);
-    return out.toByteArray();
-  }
-
-  private void writeTo(OutputStream out) {
     try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
       write(json, this);
     } catch (JacksonException e) {
       throw malformed(firstLine(e), e);
     }
+    return out.toByteArray();
   }
 
   private static void write(JsonGenerator json, Object value) {

@@ -39,7 +39,7 @@ public final class ListJson {
         new BucketName(json.text("name")),
         json.parsed("policy", StoragePolicy::parse),
         json.number("createdMillis"),
-        json.has("fullWrites") && json.flag("fullWrites"),
+        json.isSet("fullWrites"),
         json.optionalParsed("versioning", text -> Versioning.valueOf(text.toUpperCase(Locale.ROOT)))
             .map(BucketSettings.VERSIONED::with)
             .orElse(BucketSettings.VERSIONED));
@@ -56,24 +56,21 @@ public final class ListJson {
           List.copyOf(new TreeMap<>(page.folderMillis()).entrySet()),
           it -> new JsonObject().with("prefix", it.getKey()).with("modifiedMillis", it.getValue()));
     }
-    page.next()
-        .ifPresent(next ->
-            json.with(
-                "next",
-                new JsonObject().with("key", next.key()).withOptional("version", next.version())));
-    return json;
+    return json.withOptional(
+        "next",
+        page.next(),
+        it -> new JsonObject().with("key", it.key()).withOptional("version", it.version()));
   }
 
   public static ListPage page(JsonObject json) {
     return new ListPage(
         json.objects("entries", ListJson::listed),
         json.texts("commonPrefixes"),
-        json.has("next")
-            ? Optional.of(
+        json.optionalObject(
+            "next",
+            it ->
                 new ListRequest.Cursor(
-                    json.object("next").text("key"),
-                    json.object("next").optionalParsed("version", VersionId::parse)))
-            : Optional.empty(),
+                    it.text("key"), it.optionalParsed("version", VersionId::parse))),
         folderMillis(json));
   }
 
@@ -99,11 +96,10 @@ public final class ListJson {
     if (listed.nullVersion()) {
       json.with("nullVersion", true);
     }
-    listed
-        .shared()
-        .ifPresent(it ->
-            json.with(
-                "shared", new JsonObject().with("id", it.id()).with("current", it.current())));
+    json.withOptional(
+        "shared",
+        listed.shared(),
+        it -> new JsonObject().with("id", it.id()).with("current", it.current()));
     return listed.file().equals(FileAttributes.NONE)
         ? json
         : json.with("file", FileJson.of(listed.file()));
@@ -122,9 +118,7 @@ public final class ListJson {
         FileJson.in(json),
         json.has("nullVersion"),
         Optional.empty(),
-        Optional.of("shared")
-            .filter(json::has)
-            .map(json::object)
-            .map(it -> new Listed.SharedContent(it.text("id"), it.flag("current"))));
+        json.optionalObject(
+            "shared", it -> new Listed.SharedContent(it.text("id"), it.flag("current"))));
   }
 }

@@ -75,10 +75,8 @@ final class ProgramJson {
     if (!settings.okStatuses().isEmpty()) {
       json.withIntegers("okStatuses", settings.okStatuses());
     }
-    settings
-        .environmentArchive()
-        .ifPresent(archive -> json.with("environmentArchive", VersionJson.ref(archive)));
-    settings.step().ifPresent(step -> json.with("step", StepJson.of(step)));
+    json.withOptional("environmentArchive", settings.environmentArchive(), VersionJson::ref);
+    json.withOptional("step", settings.step(), StepJson::of);
     return json;
   }
 
@@ -97,12 +95,8 @@ final class ProgramJson {
     return settings
         .withCompanions(
             CompanionRule.parse(json.has("companions") ? json.texts("companions") : List.of()))
-        .withEnvironmentArchive(
-            json.has("environmentArchive")
-                ? Optional.of(VersionJson.ref(json.object("environmentArchive")))
-                : Optional.empty())
-        .withStep(
-            json.has("step") ? Optional.of(StepJson.step(json.object("step"))) : Optional.empty())
+        .withEnvironmentArchive(json.optionalObject("environmentArchive", VersionJson::ref))
+        .withStep(json.optionalObject("step", StepJson::step))
         .withFiles(json.has("with") ? json.objects("with", ProgramJson::withFiles) : List.of())
         .withEnvironment(json.has("environment") ? json.textMap("environment") : Map.of())
         .withOkStatuses(json.has("okStatuses") ? json.integers("okStatuses") : List.of());
@@ -150,7 +144,7 @@ final class ProgramJson {
           json.text("command"),
           json.has("cut") ? cut(json.object("cut")) : Cut.EXACT,
           json.optionalText("reduce"),
-          json.has("files") && json.flag("files"),
+          json.isSet("files"),
           json.has("shipped") ? json.objects("shipped", ProgramJson::shipped) : List.of());
     }
     // A workflow step may come without a `command`, because the step itself defines what to run.
@@ -195,10 +189,10 @@ final class ProgramJson {
   }
 
   private static Cut.Unit unit(JsonObject json) {
-    if (json.has("exact") && json.flag("exact")) {
+    if (json.isSet("exact")) {
       return Cut.Unit.EXACT;
     }
-    if (json.has("unsplit") && json.flag("unsplit")) {
+    if (json.isSet("unsplit")) {
       return Cut.Unit.NONE;
     }
     Cut.Unit unit =
@@ -261,7 +255,7 @@ final class ProgramJson {
   static JobOptions options(JsonObject json, TaskLimits defaultLimits) {
     return new JobOptions(
         json.has("limits") ? limits(json.object("limits"), defaultLimits) : defaultLimits,
-        json.has("unsandboxed") && json.flag("unsandboxed"),
+        json.isSet("unsandboxed"),
         json.has("priority") ? json.parsed("priority", Priority::parse) : Priority.NORMAL,
         json.optionalText("volunteers")
             .map(text -> parseEnum(VolunteerUse.values(), "use of volunteers", text))
@@ -270,7 +264,7 @@ final class ProgramJson {
             .map(text ->
                 new JobSandbox(
                     parseEnum(SandboxLevel.values(), "sandbox level", text),
-                    json.has("trusted") && json.flag("trusted"))),
+                    json.isSet("trusted"))),
         json.optionalText("overwrite")
             .map(text ->
                 new Overwrite(
@@ -316,19 +310,15 @@ final class ProgramJson {
 
   /// Adds the field `errorInfo` to an object, and returns that object.
   static JsonObject withErrorInfo(JsonObject json, Optional<ErrorInfo> info) {
-    info.ifPresent(it ->
-        json.with(
-            "errorInfo",
-            new JsonObject().with("code", it.code()).withTextMap("details", it.details())));
-    return json;
+    return json.withOptional(
+        "errorInfo",
+        info,
+        it -> new JsonObject().with("code", it.code()).withTextMap("details", it.details()));
   }
 
   static Optional<ErrorInfo> errorInfo(JsonObject json) {
-    if (!json.has("errorInfo")) {
-      return Optional.empty();
-    }
-    JsonObject info = json.object("errorInfo");
-    return Optional.of(new ErrorInfo(info.text("code"), info.textMap("details")));
+    return json.optionalObject(
+        "errorInfo", it -> new ErrorInfo(it.text("code"), it.textMap("details")));
   }
 
   static TaskFailure failure(JsonObject json) {

@@ -33,7 +33,7 @@ final class StepJson {
   static JsonObject of(Step step) {
     JsonObject json = new JsonObject().with("name", step.name()).with("run", step.run());
     step.entrypoint().ifPresent(words -> json.withTexts("entrypoint", words));
-    step.stdin().ifPresent(file -> json.with("stdin", VersionJson.ref(file)));
+    json.withOptional("stdin", step.stdin(), VersionJson::ref);
     if (!step.environments().isEmpty()) {
       json.withObjects("environments", step.environments(), StepJson::of);
     }
@@ -78,7 +78,7 @@ final class StepJson {
         json.has("arguments") ? json.texts("arguments") : List.of(),
         json.has("variables") ? json.textMap("variables") : Map.of(),
         json.optionalText("workingDirectory").orElse(""),
-        json.has("stdin") ? Optional.of(VersionJson.ref(json.object("stdin"))) : Optional.empty(),
+        json.optionalObject("stdin", VersionJson::ref),
         json.has("binds") ? json.objects("binds", StepJson::bind) : List.of(),
         json.has("temporaryDirectories") ? json.texts("temporaryDirectories") : List.of(),
         json.has("leaseSeconds") ? json.integer("leaseSeconds") : 0,
@@ -94,7 +94,7 @@ final class StepJson {
         json.text("path"),
         new BucketName(json.text("bucket")),
         json.text("key"),
-        json.has("writable") && json.flag("writable"));
+        json.isSet("writable"));
   }
 
   static JsonObject of(StepResult result) {

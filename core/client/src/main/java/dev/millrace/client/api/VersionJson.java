@@ -39,7 +39,7 @@ public final class VersionJson {
                 .with("etag", object.etag())
                 .withTextMap("metadata", object.metadata())
                 .withOptional("producer", object.producer());
-        object.shortfall().ifPresent(shortfall -> full.with("shortfall", of(shortfall)));
+        full.withOptional("shortfall", object.shortfall(), VersionJson::of);
         yield object.file().equals(FileAttributes.NONE)
             ? full
             : full.with("file", FileJson.of(object.file()));
@@ -85,7 +85,7 @@ public final class VersionJson {
         json.textMap("metadata"),
         json.optionalParsed("producer", JobId::parse),
         FileJson.in(json),
-        json.has("shortfall") ? Optional.of(shortfall(json.object("shortfall"))) : Optional.empty(),
+        json.optionalObject("shortfall", VersionJson::shortfall),
         json.has("headers")
             ? ObjectDetails.NONE.withHeaders(json.textMap("headers"))
             : ObjectDetails.NONE,

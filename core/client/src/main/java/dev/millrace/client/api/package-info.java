@@ -5,7 +5,7 @@
 /// class converts a group of model types: its `of` methods encode, and methods named after a type
 /// decode. `ApiNames` has the paths and header names. These conversions avoid reflection so that
 /// the file commands and `run` start quickly. Other calls are declared operations, such as those in
-/// `AdminOperations`.
+/// `AdminOperations` and `JobOperations`.
 @NullMarked
 package dev.millrace.client.api;
 

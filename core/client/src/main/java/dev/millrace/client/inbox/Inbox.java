@@ -1,6 +1,5 @@
 package dev.millrace.client.inbox;
 
-import dev.millrace.base.Limits;
 import dev.millrace.client.Files;
 import dev.millrace.client.operation.RunnerOperations.Pipeline;
 import dev.millrace.model.KeyPaths;
@@ -55,12 +54,6 @@ public record Inbox(Files files, Pipeline pipeline) {
   }
 
   private ListRequest shallow(String prefix) {
-    return new ListRequest(
-        pipeline.inbox().bucket(),
-        prefix,
-        /* delimiter= */ "/",
-        /* allVersions= */ false,
-        Optional.empty(),
-        Limits.PAGE_ENTRIES);
+    return ListRequest.all(pipeline.inbox().bucket(), prefix).delimitedBy("/");
   }
 }

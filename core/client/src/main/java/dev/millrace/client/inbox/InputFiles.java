@@ -42,16 +42,8 @@ public record InputFiles(KeyScope folder, List<Listed> files, Optional<Listed> l
 
   /// Lists the files in and below a folder that the filter accepts.
   public static InputFiles list(Files store, KeyScope folder, KeyFilter filter) {
-    var request =
-        new ListRequest(
-            folder.bucket(),
-            folder.path(),
-            /* delimiter= */ "",
-            /* allVersions= */ true,
-            Optional.empty(),
-            Limits.PAGE_ENTRIES);
     Iterator<Listed> entries =
-        request
+        ListRequest.versions(folder.bucket(), folder.path())
             .entries(store::list)
             .filter(it -> it.current() && !it.folderMarker())
             .filter(it -> filter.accepts(it.key().value().substring(folder.path().length())))

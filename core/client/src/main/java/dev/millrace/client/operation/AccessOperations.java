@@ -123,11 +123,7 @@ public final class AccessOperations {
   /// @param fromUser the capabilities that are additionally denied to the account in the request
   /// @param ownBucketsOnly whether that account may destroy versions only in its own buckets
   public record Withheld(
-      Set<Capability> fromAll, Set<Capability> fromUser, Optional<Boolean> ownBucketsOnly) {
-    public Withheld(Set<Capability> fromAll, Set<Capability> fromUser) {
-      this(fromAll, fromUser, Optional.empty());
-    }
-  }
+      Set<Capability> fromAll, Set<Capability> fromUser, Optional<Boolean> ownBucketsOnly) {}
 
   /// Changes the capabilities that are withheld from an account, or from all accounts if `user` is
   /// absent. Those in `withhold` are denied, and those in `allow` are no longer denied. If a

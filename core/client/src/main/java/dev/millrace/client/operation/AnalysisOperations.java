@@ -40,17 +40,9 @@ public final class AnalysisOperations {
       String template,
       Optional<VolunteerUse> volunteers,
       Optional<Long> cutoff) {
-    public Start(
-        BucketName bucket,
-        ObjectKey path,
-        List<Input> inputs,
-        String template,
-        Optional<VolunteerUse> volunteers) {
-      this(bucket, path, inputs, template, volunteers, Optional.empty());
-    }
 
     public Start(BucketName bucket, ObjectKey path, List<Input> inputs, String template) {
-      this(bucket, path, inputs, template, Optional.empty());
+      this(bucket, path, inputs, template, Optional.empty(), Optional.empty());
     }
   }
 

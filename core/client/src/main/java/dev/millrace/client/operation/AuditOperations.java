@@ -3,6 +3,7 @@ package dev.millrace.client.operation;
 import static dev.millrace.client.access.Permission.ADMINISTRATOR;
 
 import dev.millrace.model.JobId;
+import dev.millrace.model.catalog.Page;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -154,11 +155,8 @@ public final class AuditOperations {
   /// Returns the entries of all pages. The first page is read immediately, and the others when they
   /// are needed.
   public static Stream<AuditEntry> entries(ReadAudit request, Function<ReadAudit, AuditPage> read) {
-    return Stream.iterate(
-            Optional.of(read.apply(request)),
-            Optional::isPresent,
-            page -> page.flatMap(request::following).map(read))
-        .flatMap(page -> page.orElseThrow().entries().stream());
+    return Page.chain(read.apply(request), page -> request.following(page).map(read))
+        .flatMap(page -> page.entries().stream());
   }
 
   /// Entries as lines of CSV, after a header. The first column has the time in UTC.

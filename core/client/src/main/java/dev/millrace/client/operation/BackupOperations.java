@@ -29,9 +29,6 @@ public final class BackupOperations {
       Optional<String> recoveryKey,
       Optional<String> disk,
       Optional<Boolean> keepFiles) {
-    public AddTarget(String target, Map<String, String> variables, Optional<String> recoveryKey) {
-      this(target, variables, recoveryKey, Optional.empty(), Optional.empty());
-    }
 
     /// Leaves out the S3 credentials and the recovery key.
     @Override
@@ -270,11 +267,7 @@ public final class BackupOperations {
   ///
   /// @param restoreAccess whether to re-enable the accounts and buckets in [PausedStore#suspended]
   /// @param dryRun leaves the store paused, and only reports what would expire once it is resumed
-  public record ResumeStore(boolean restoreAccess, Optional<Boolean> dryRun) {
-    public ResumeStore(boolean restoreAccess) {
-      this(restoreAccess, Optional.empty());
-    }
-  }
+  public record ResumeStore(boolean restoreAccess, Optional<Boolean> dryRun) {}
 
   public static final Operation<None, BackupStatus> STATUS =
       Operation.of(

@@ -29,15 +29,6 @@ public final class FileOperations {
   /// @param popularity absent unless the file was recently downloaded through a link
   public record Copies(
       int copies, int wanted, List<Holder> holders, int needed, Optional<Popularity> popularity) {
-    /// Describes the copies of a file that hasn't recently been downloaded through a share link.
-    public Copies(int copies, int wanted, List<Holder> holders, int needed) {
-      this(copies, wanted, holders, needed, Optional.empty());
-    }
-
-    /// Describes whole copies, of which a read needs one.
-    public Copies(int copies, int wanted, List<Holder> holders) {
-      this(copies, wanted, holders, 1);
-    }
 
     public Copies with(Optional<Popularity> other) {
       return new Copies(copies, wanted, holders, needed, other);

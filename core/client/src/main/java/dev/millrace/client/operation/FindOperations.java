@@ -64,16 +64,6 @@ public final class FindOperations {
       Optional<Long> createdMillis,
       Optional<String> share,
       Optional<Boolean> symbolicLink) {
-    /// Creates a match that isn't a symbolic link.
-    public Match(
-        BucketName bucket,
-        String path,
-        FileKind kind,
-        Optional<Long> sizeBytes,
-        Optional<Long> createdMillis,
-        Optional<String> share) {
-      this(bucket, path, kind, sizeBytes, createdMillis, share, Optional.empty());
-    }
 
     /// Returns this match as a symbolic link if `link` is true.
     public Match withSymbolicLink(boolean link) {
@@ -91,7 +81,8 @@ public final class FindOperations {
           FileKind.of(place),
           sizeBytes,
           createdMillis,
-          Optional.empty());
+          /* share= */ Optional.empty(),
+          /* symbolicLink= */ Optional.empty());
     }
 
     /// Returns `BUCKET/PATH`.

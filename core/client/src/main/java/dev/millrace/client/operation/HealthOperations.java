@@ -53,10 +53,6 @@ public final class HealthOperations {
       Optional<Long> separateMillis,
       boolean onStoreDisk,
       Optional<Protection> protection) {
-    public LastBackup(
-        Optional<Long> timeMillis, Optional<Long> separateMillis, boolean onStoreDisk) {
-      this(timeMillis, separateMillis, onStoreDisk, Optional.empty());
-    }
 
     public boolean has(Protection state) {
       return protection.equals(Optional.of(state));

@@ -75,15 +75,6 @@ public final class MoveOperations {
       boolean leaveRights,
       boolean joinHistories,
       Optional<Long> cutoff) {
-    /// A move that isn't limited by a preview.
-    public Request(
-        List<Renamed> renames,
-        boolean merge,
-        Optional<OnConflict> onConflict,
-        boolean leaveRights,
-        boolean joinHistories) {
-      this(renames, merge, onConflict, leaveRights, joinHistories, Optional.empty());
-    }
 
     /// A move that joins no histories.
     public Request(
@@ -91,7 +82,7 @@ public final class MoveOperations {
         boolean merge,
         Optional<OnConflict> onConflict,
         boolean leaveRights) {
-      this(renames, merge, onConflict, leaveRights, /* joinHistories= */ false);
+      this(renames, merge, onConflict, leaveRights, /* joinHistories= */ false, Optional.empty());
     }
 
     /// Returns a request to move to an unused name, taking links and permissions along.

@@ -55,11 +55,7 @@ public final class QuotaOperations {
   /// @param kept the caller's jobs that keep the most output, up to 1,000 and largest first.
   ///   Administrators get the jobs of all accounts
   public record BucketUsages(
-      List<BucketUsage> buckets, List<String> warnings, List<KeptJobOutput> kept) {
-    public BucketUsages(List<BucketUsage> buckets, List<String> warnings) {
-      this(buckets, warnings, List.of());
-    }
-  }
+      List<BucketUsage> buckets, List<String> warnings, List<KeptJobOutput> kept) {}
 
   /// An account's usage, which covers the buckets that it created and its jobs' inputs and results.
   ///

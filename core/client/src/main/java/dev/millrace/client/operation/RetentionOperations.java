@@ -35,11 +35,7 @@ public final class RetentionOperations {
       long requests,
       String reason,
       Optional<LifecycleDeletion> lifecycle,
-      Optional<ObjectLock> lock) {
-    public Why(Optional<Long> keptUntilMillis, long requests, String reason) {
-      this(keptUntilMillis, requests, reason, Optional.empty(), Optional.empty());
-    }
-  }
+      Optional<ObjectLock> lock) {}
 
   /// How a lifecycle rule will delete a version.
   ///

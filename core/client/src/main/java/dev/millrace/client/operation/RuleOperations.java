@@ -33,31 +33,7 @@ public final class RuleOperations {
       String outputFolder,
       Optional<String> template,
       Optional<String> job,
-      Optional<RuleOptions> options) {
-    /// Creates a definition with the default options.
-    public RuleDefinition(
-        String name,
-        BucketName bucket,
-        String path,
-        List<String> include,
-        List<String> exclude,
-        BucketName outputBucket,
-        String outputFolder,
-        Optional<String> template,
-        Optional<String> job) {
-      this(
-          name,
-          bucket,
-          path,
-          include,
-          exclude,
-          outputBucket,
-          outputFolder,
-          template,
-          job,
-          Optional.empty());
-    }
-  }
+      Optional<RuleOptions> options) {}
 
   /// How much detail a notification includes about a *finding*: a medical recording that needs
   /// attention, because its analysis found something abnormal, failed, was inconclusive or has an

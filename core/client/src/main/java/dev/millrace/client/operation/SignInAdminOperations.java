@@ -50,21 +50,13 @@ public final class SignInAdminOperations {
   /// @param redirectUri the redirect URI to test with the OpenID provider. If it is absent, the URI
   ///   of the last sign-in is used
   public record TestSignIn(
-      Map<String, String> values, Optional<String> user, Optional<String> redirectUri) {
-    public TestSignIn(Map<String, String> values, Optional<String> user) {
-      this(values, user, Optional.empty());
-    }
-  }
+      Map<String, String> values, Optional<String> user, Optional<String> redirectUri) {}
 
   /// One line of a test report.
   ///
   /// @param warning true for a risk that doesn't prevent people from signing in. In that case, `ok`
   ///   is also true
-  public record SignInFinding(boolean ok, String text, Optional<Boolean> warning) {
-    public SignInFinding(boolean ok, String text) {
-      this(ok, text, Optional.empty());
-    }
-  }
+  public record SignInFinding(boolean ok, String text, Optional<Boolean> warning) {}
 
   public record SignInReport(boolean ok, List<SignInFinding> findings) {}
 

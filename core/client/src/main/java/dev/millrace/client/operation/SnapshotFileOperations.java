@@ -53,30 +53,7 @@ public final class SnapshotFileOperations {
       boolean replace,
       boolean dryRun,
       Optional<Choices> choices,
-      Optional<Long> cutoff) {
-    public GetFiles(
-        Optional<String> snapshot,
-        String from,
-        List<String> names,
-        String to,
-        boolean versions,
-        boolean replace,
-        boolean dryRun,
-        Optional<Choices> choices) {
-      this(snapshot, from, names, to, versions, replace, dryRun, choices, Optional.empty());
-    }
-
-    public GetFiles(
-        Optional<String> snapshot,
-        String from,
-        List<String> names,
-        String to,
-        boolean versions,
-        boolean replace,
-        boolean dryRun) {
-      this(snapshot, from, names, to, versions, replace, dryRun, Optional.empty());
-    }
-  }
+      Optional<Long> cutoff) {}
 
   /// A request for a page of a folder in a snapshot.
   ///
@@ -100,12 +77,7 @@ public final class SnapshotFileOperations {
       String name,
       Optional<Long> sizeBytes,
       Optional<Long> createdMillis,
-      Optional<Boolean> symbolicLink) {
-    /// Creates an entry that isn't a symbolic link.
-    public SnapshotEntry(String name, Optional<Long> sizeBytes, Optional<Long> createdMillis) {
-      this(name, sizeBytes, createdMillis, Optional.empty());
-    }
-  }
+      Optional<Boolean> symbolicLink) {}
 
   /// A page of a folder, in the order of the keys.
   ///
@@ -118,21 +90,7 @@ public final class SnapshotFileOperations {
       List<SnapshotEntry> entries,
       boolean last,
       List<String> failures,
-      Optional<String> next) {
-    /// Creates a page whose `next` is the name of its last entry.
-    public SnapshotFolder(
-        SnapshotSummary snapshot,
-        List<SnapshotEntry> entries,
-        boolean last,
-        List<String> failures) {
-      this(
-          snapshot,
-          entries,
-          last,
-          failures,
-          last || entries.isEmpty() ? Optional.empty() : Optional.of(entries.getLast().name()));
-    }
-  }
+      Optional<String> next) {}
 
   public static final Operation<OfSnapshotFolder, SnapshotFolder> LIST =
       Operation.of(

@@ -34,11 +34,7 @@ public final class TrashOperations {
   ///   that preview showed: it removes the files that were deleted up to that time. If it is
   ///   absent, the purge skips every key that has a current file, such as a file that was deleted
   ///   and then uploaded again
-  public record Purge(KeyScope scope, Optional<String> after, Optional<Long> plannedMillis) {
-    public Purge(KeyScope scope, Optional<String> after) {
-      this(scope, after, Optional.empty());
-    }
-  }
+  public record Purge(KeyScope scope, Optional<String> after, Optional<Long> plannedMillis) {}
 
   /// A preview of what a purge would do.
   ///

@@ -102,7 +102,7 @@ public final class AccessCommand implements Command {
   private static void list(ListAccess request, Session session) {
     AccessReport report = session.call(AccessOperations.LIST, request);
     if (session.json()) {
-      session.printResult(report, "");
+      session.printJson(report);
       return;
     }
     var table = new Table("WHO", "CAN", "BY", "WHERE", "ID", "DETAIL");

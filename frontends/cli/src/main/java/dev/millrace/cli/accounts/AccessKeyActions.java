@@ -4,7 +4,7 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Passwords;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Table;
 import dev.millrace.client.access.KeyLimit;
 import dev.millrace.client.operation.AccessKeyOperations;
@@ -13,7 +13,6 @@ import dev.millrace.client.operation.AccessKeyOperations.CreateKey;
 import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
 import dev.millrace.client.operation.AccessKeyOperations.RevokeKey;
 import dev.millrace.client.operation.AccountOperations.OfUser;
-import dev.millrace.client.operation.RecordJson;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -81,19 +80,10 @@ final class AccessKeyActions {
       }
       return;
     }
-    try (JsonOut array = JsonOut.array(session.out())) {
-      found.keys().forEach(key -> array.element(fields(key, false)));
-      if (user.isEmpty()) {
-        found.ended().forEach(key -> array.element(fields(key, true)));
-      }
-    }
-  }
-
-  private static Map<String, Object> fields(
-      AccessKeyOperations.AccessKey key, boolean revokedByRestore) {
-    Map<String, Object> fields = RecordJson.fields(key);
-    fields.put("ended", revokedByRestore);
-    return fields;
+    List<AccessKeyOperations.AccessKey> ended = user.isEmpty() ? found.ended() : List.of();
+    session.printJson(
+        Stream.concat(found.keys().stream(), ended.stream()),
+        key -> JsonFields.of(key).with("ended", ended.contains(key)));
   }
 
   private static void print(

@@ -131,13 +131,10 @@ public final class AuditCommand implements Command {
               session.stop().check();
               return session.call(AuditOperations.READ_AUDIT, next);
             });
-    if (session.json()) {
-      session.printJson(entries, RecordJson::fields);
+    if (arguments.flag("--csv")) {
+      AuditOperations.csv(entries).forEach(session::line);
     } else {
-      (arguments.flag("--csv")
-              ? AuditOperations.csv(entries)
-              : entries.map(entry -> line(entry, zone)))
-          .forEach(session::line);
+      session.list(entries, RecordJson::fields, entry -> session.line(line(entry, zone)));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.cli.accounts;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.access.Grant;
 import dev.millrace.client.access.Right;
@@ -56,7 +57,7 @@ final class GrantArguments {
     var _ = session.call(MinioUserOperations.DETACH, request);
     RemainingAccess.afterRemoval(session)
         .printResult(
-            Map.of("detached", request.policy()),
+            new JsonFields().with("detached", request.policy()),
             "took the policy " + Printable.of(request.policy()) + " from " + request.name());
   }
 }

@@ -4,15 +4,14 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Table;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.Group;
 import dev.millrace.client.operation.AccountOperations.Membership;
 import dev.millrace.client.operation.AccountOperations.Named;
-import dev.millrace.client.operation.RecordJson;
 import java.util.List;
-import java.util.Map;
 
 /// `millrace groups` lists and changes groups, their members and their permissions.
 public final class GroupsCommand implements Command {
@@ -49,7 +48,7 @@ public final class GroupsCommand implements Command {
         String name = arguments.word(1);
         var _ = session.call(AccountOperations.REMOVE_GROUP, new Named(name));
         RemainingAccess.afterRemoval(session)
-            .printResult(Map.of("removed", name), "removed group " + name);
+            .printResult(new JsonFields().with("removed", name), "removed group " + name);
       }
       default -> change(arguments.action(), arguments.words(), session);
     }
@@ -73,9 +72,8 @@ public final class GroupsCommand implements Command {
     switch (action) {
       case "revoke" ->
           RemainingAccess.afterRevoking(GrantArguments.parse(words), group.members(), session)
-              .printResult(RecordJson.fields(group), text);
-      case "leave" ->
-          RemainingAccess.afterRemoval(session).printResult(RecordJson.fields(group), text);
+              .printResult(JsonFields.of(group), text);
+      case "leave" -> RemainingAccess.afterRemoval(session).printResult(JsonFields.of(group), text);
       default -> session.printResult(group, text);
     }
   }

@@ -9,6 +9,7 @@ import dev.millrace.cli.command.Passwords;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.login.KnownServers;
@@ -23,9 +24,7 @@ import dev.millrace.http.tls.Fingerprint;
 import java.io.Console;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /// `millrace login` signs in to a server, and saves the login in the data directory (the *home*).
@@ -115,9 +114,7 @@ public final class LoginCommand implements Command {
         .flatMap(login -> LogoutCommand.endSession(login, home))
         .ifPresent(failure -> session.printNotice(String.valueOf(failure.getMessage())));
     learnGateways(current, home);
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("server", server.toString());
-    fields.put("user", user);
+    JsonFields fields = new JsonFields().with("server", server.toString()).with("user", user);
     session.printResult(
         fields,
         "logged in at " + server + " as " + user + "; commands go there until 'millrace logout'");

@@ -2,7 +2,6 @@ package dev.millrace.cli.accounts;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.base.Waits;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Passwords;
 import dev.millrace.cli.command.Session;
@@ -75,7 +74,9 @@ final class LoginFlows {
       Supplier<DeviceState> poll, long intervalSeconds, long lifetimeSeconds, Session session) {
     long pauseSeconds = Math.max(1, intervalSeconds);
     for (long waited = 0; waited < lifetimeSeconds; waited += pauseSeconds) {
-      pause(pauseSeconds, session);
+      for (long second = 0; second < pauseSeconds; second++) {
+        session.stop().pause(Duration.ofSeconds(1));
+      }
       DeviceState state = poll.get();
       if (state.session().isPresent()) {
         return state.session().get();
@@ -85,16 +86,5 @@ final class LoginFlows {
     throw new MillraceException(
         ErrorCode.UNAUTHENTICATED,
         "sign-in: the code was not confirmed in time: run 'millrace login' again");
-  }
-
-  private static void pause(long seconds, Session session) {
-    try {
-      for (long second = 0; second < seconds; second++) {
-        Thread.sleep(Duration.ofSeconds(1));
-        session.stop().check();
-      }
-    } catch (InterruptedException e) {
-      throw Waits.interrupted("sign-in: interrupted: run 'millrace login' again", e);
-    }
   }
 }

@@ -4,6 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.operation.MinioUserOperations;
 import dev.millrace.client.operation.MinioUserOperations.Imported;
@@ -136,20 +137,13 @@ public final class MinioUsersImport {
                 Printable.count(keys, SERVICE_ACCOUNT),
                 failed));
     session.printResult(
-        new TreeMap<>(
-            Map.of(
-                "users",
-                users,
-                "groups",
-                groups,
-                "serviceAccounts",
-                keys,
-                "failed",
-                failed,
-                "renamed",
-                renamed,
-                "notCarriedOver",
-                notCarriedOver)),
+        new JsonFields()
+            .with("users", users)
+            .with("groups", groups)
+            .with("serviceAccounts", keys)
+            .with("failed", failed)
+            .with("renamed", renamed)
+            .with("notCarriedOver", notCarriedOver),
         String.join("\n", lines));
   }
 }

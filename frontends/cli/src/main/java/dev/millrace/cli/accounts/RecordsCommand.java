@@ -5,14 +5,14 @@ import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.show.JsonOut;
 import dev.millrace.client.operation.AuditOperations;
 import dev.millrace.client.operation.AuditOperations.Export;
 import dev.millrace.client.operation.AuditOperations.Rows;
 import dev.millrace.client.operation.RecordCsv;
+import dev.millrace.model.catalog.Page;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// `millrace records export` writes all records of one kind, such as users, links or audit entries,
 /// as JSON or CSV.
@@ -29,31 +29,21 @@ public final class RecordsCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
-    // There is only one action. This call rejects any other word in its place.
-    var _ = arguments.action();
+
     boolean csv = arguments.flag("--csv");
     if (csv && session.json()) {
       throw new UsageException("--csv and --json can't be combined: use only one of them");
     }
     String kind = arguments.word(1);
     Rows first = page(kind, Optional.empty(), session);
+    Stream<Map<String, Object>> rows =
+        Page.chain(first, last -> last.next().map(after -> page(kind, Optional.of(after), session)))
+            .flatMap(page -> page.rows().stream());
     if (csv) {
       session.line(String.join(",", first.columns()));
-      forEachRow(kind, first, session, row -> session.line(RecordCsv.line(first.columns(), row)));
+      rows.forEach(row -> session.line(RecordCsv.line(first.columns(), row)));
     } else {
-      try (JsonOut out = JsonOut.array(session.out())) {
-        forEachRow(kind, first, session, out::element);
-      }
-    }
-  }
-
-  private static void forEachRow(
-      String kind, Rows first, Session session, Consumer<Map<String, Object>> action) {
-    Rows rows = first;
-    rows.rows().forEach(action);
-    while (rows.next().isPresent()) {
-      rows = page(kind, rows.next(), session);
-      rows.rows().forEach(action);
+      session.printJson(rows, row -> row);
     }
   }
 

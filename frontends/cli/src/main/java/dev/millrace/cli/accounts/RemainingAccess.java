@@ -4,6 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.ShellWords;
 import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.operation.AccessOperations;
 import dev.millrace.client.operation.AccessOperations.AccessEntry;
@@ -12,9 +13,7 @@ import dev.millrace.client.operation.AccountOperations.Rights;
 import dev.millrace.client.operation.RecordJson;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -66,15 +65,14 @@ record RemainingAccess(
   /// Prints the command's result and the remaining access. The change has already been made, so a
   /// failed lookup is only a warning. The command fails if a policy that is attached to an account
   /// or group (`entry.policy()`) still grants a revoked permission.
-  void printResult(Map<String, ?> json, String text) {
-    Map<String, Object> fields = new LinkedHashMap<>(json);
+  void printResult(JsonFields fields, String text) {
     List<String> lines = new ArrayList<>(List.of(text));
     Set<String> policies = new TreeSet<>();
     try {
       List<AccessEntry> entries =
           session.call(AccessOperations.LIST, request).entries().stream().filter(matters).toList();
       entries.forEach(entry -> entry.policy().ifPresent(policies::add));
-      fields.put("remaining", entries.stream().map(RecordJson::fields).toList());
+      fields.with("remaining", entries.stream().map(RecordJson::fields).toList());
       if (!entries.isEmpty()) {
         lines.add(heading);
       }

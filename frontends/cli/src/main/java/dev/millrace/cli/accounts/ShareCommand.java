@@ -23,10 +23,12 @@ import dev.millrace.http.Hosts;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.Page;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// The `millrace share` command, which creates, lists and revokes share links. A share link is a
 /// secret URL from which anyone can download a file or folder, with a password if one was set. The
@@ -171,13 +173,12 @@ public final class ShareCommand implements Command {
   }
 
   private static void list(boolean all, Session session) {
-    List<Link> links = new ArrayList<>();
-    Optional<String> after = Optional.empty();
-    do {
-      Links page = session.call(LinkOperations.LIST_LINKS, new ListLinks(all, after));
-      links.addAll(page.links());
-      after = page.next();
-    } while (after.isPresent());
+    Function<Optional<String>, Links> read =
+        after -> session.call(LinkOperations.LIST_LINKS, new ListLinks(all, after));
+    List<Link> links =
+        Page.chain(read.apply(Optional.empty()), page -> page.next().map(Optional::of).map(read))
+            .flatMap(page -> page.links().stream())
+            .toList();
     // For an upload link, DOWNLOADS shows the number of uploads instead. The list of all accounts'
     // links has no URLs, so its last column shows each link's creator.
     session.list(

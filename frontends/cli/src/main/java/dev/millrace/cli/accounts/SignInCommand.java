@@ -71,7 +71,12 @@ public final class SignInCommand implements Command {
             "saved " + String.join(", ", request.values().keySet()));
       }
       case "test" ->
-          test(new TestSignIn(values(arguments, session), arguments.value("--user")), session);
+          test(
+              new TestSignIn(
+                  values(arguments, session),
+                  arguments.value("--user"),
+                  /* redirectUri= */ Optional.empty()),
+              session);
       case "check" -> {
         SignInState state = session.call(SignInAdminOperations.CHECK);
         session.printResult(

@@ -6,6 +6,7 @@ import dev.millrace.cli.command.Passwords;
 import dev.millrace.cli.command.QuotaArguments;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Table;
 import dev.millrace.client.access.KeyLimit;
 import dev.millrace.client.access.Role;
@@ -133,7 +134,7 @@ public final class UsersCommand implements Command {
       case "disable" -> {
         var request = new ChangeUser(name, Optional.empty(), Optional.of(false), Optional.empty());
         User user = session.call(AccountOperations.CHANGE_USER, request);
-        RemainingAccess.afterRemoval(session).printResult(RecordJson.fields(user), describe(user));
+        RemainingAccess.afterRemoval(session).printResult(JsonFields.of(user), describe(user));
         warnAboutStoppedRules(name, session);
       }
       case "password" -> {
@@ -146,7 +147,8 @@ public final class UsersCommand implements Command {
         var _ = session.call(AccountOperations.REMOVE_USER, new Named(name));
         RemainingAccess.afterRemoval(session)
             .printResult(
-                Map.of("removed", name), "removed account " + name + "; its files were kept");
+                new JsonFields().with("removed", name),
+                "removed account " + name + "; its files were kept");
         warnAboutStoppedRules(name, session);
       }
       case "grant", "revoke" -> {
@@ -164,7 +166,7 @@ public final class UsersCommand implements Command {
           session.printResult(user, text);
         } else {
           RemainingAccess.afterRevoking(rights, List.of(name), session)
-              .printResult(RecordJson.fields(user), text);
+              .printResult(JsonFields.of(user), text);
         }
       }
       case "attach" -> GrantArguments.attach(arguments.words(), /* group= */ false, session);
@@ -236,9 +238,9 @@ public final class UsersCommand implements Command {
       return;
     }
     AccountUsage usage = QuotaArguments.call(session, QuotaOperations.SET_ACCOUNT, limits);
-    Map<String, Object> fields =
-        RecordJson.fields(session.call(AccountOperations.CHANGE_USER, change));
-    fields.put("quota", RecordJson.fields(usage));
+    JsonFields fields =
+        JsonFields.of(session.call(AccountOperations.CHANGE_USER, change))
+            .with("quota", RecordJson.fields(usage));
     session.printResult(
         fields,
         "%s: uses %s; slots: %s"

@@ -6,7 +6,6 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
-import dev.millrace.client.operation.RecordJson;
 import dev.millrace.client.operation.VolunteerOperations;
 import dev.millrace.client.operation.VolunteerOperations.Allowance;
 import dev.millrace.client.operation.VolunteerOperations.Connection;
@@ -80,7 +79,7 @@ public final class VolunteersCommand implements Command {
   private static void list(Session session) {
     Volunteers all = session.call(VolunteerOperations.LIST_VOLUNTEERS);
     if (session.json()) {
-      session.printJson(RecordJson.fields(all));
+      session.printJson(all);
       return;
     }
     Table table =

@@ -22,11 +22,11 @@ import dev.millrace.cli.jobs.InputLinks;
 import dev.millrace.cli.jobs.JobText;
 import dev.millrace.cli.jobs.RunInputs;
 import dev.millrace.cli.jobs.VolunteerOptions;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.operation.AnalysisOperations.Input;
-import dev.millrace.client.operation.RecordJson;
 import dev.millrace.local.SymlinkMode;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
@@ -56,8 +56,6 @@ public final class AnalyseCommand implements Command {
   /// The maximum number of jobs in flight. A node rejects jobs once their templates total more than
   /// 4 MiB.
   private static final int MAX_JOBS = 48;
-
-  private static final Duration POLL = Duration.ofMillis(500);
 
   private final Deque<Started> running = new ArrayDeque<>();
 
@@ -246,11 +244,8 @@ public final class AnalyseCommand implements Command {
     Jobs jobs = session.jobs();
     // Fetch the progress without waiting. `await` is used because it survives a leader election,
     // during which `jobs.progress` would fail.
-    JobProgress progress = jobs.await(oldest.job(), /* revision= */ 0, Duration.ZERO);
-    while (!progress.job().state().ended()) {
-      session.stop().check();
-      progress = jobs.await(oldest.job(), progress.revision(), POLL);
-    }
+    JobProgress now = jobs.await(oldest.job(), /* revision= */ 0, Duration.ZERO);
+    JobProgress progress = jobs.awaitEnd(now, session.stop()::check);
     running.removeFirst();
     progress.notes().stream().filter(printedNotes::add).forEach(session::printNotice);
     if (progress.job().state() != JobState.SUCCEEDED) {
@@ -306,9 +301,7 @@ public final class AnalyseCommand implements Command {
 
   private void print(Totals totals, Session session) {
     if (session.json()) {
-      Map<String, Object> fields = RecordJson.fields(totals);
-      fields.put("reused", reusedCount);
-      session.printJson(fields);
+      session.printJson(JsonFields.of(totals).with("reused", reusedCount));
       return;
     }
     // A leading `>` aligns a column to the right.

@@ -4,7 +4,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
 import dev.millrace.client.operation.BackupOperations.BackupAction;
@@ -17,14 +17,12 @@ import dev.millrace.client.operation.BackupOperations.TargetStatus;
 import dev.millrace.client.operation.ChangePlan;
 import dev.millrace.client.operation.RecordJson;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Formats what the `backup` and `health` commands print about backups.
 ///
@@ -69,16 +67,12 @@ public final class BackupText {
   }
 
   /// Returns the fields about backups for `health --json`.
-  public static Map<String, @Nullable Object> summaryFields(BackupStatus status) {
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("targets", status.targets().size());
-    fields.put(
-        "age_s", status.lastGoodMillis().map(millis -> ageMillis(millis) / 1000).orElse(null));
-    fields.put(
-        "read_back_age_s",
-        lastVerifiedMillis(status).map(millis -> ageMillis(millis) / 1000).orElse(null));
-    fields.put("paused", status.paused().isPresent());
-    return fields;
+  public static JsonFields summaryFields(BackupStatus status) {
+    return new JsonFields()
+        .with("targets", status.targets().size())
+        .with("age_s", status.lastGoodMillis().map(millis -> ageMillis(millis) / 1000))
+        .with("read_back_age_s", lastVerifiedMillis(status).map(millis -> ageMillis(millis) / 1000))
+        .with("paused", status.paused().isPresent());
   }
 
   private static long ageMillis(long millis) {
@@ -179,13 +173,9 @@ public final class BackupText {
   static void printReports(
       BackupAction action, boolean dryRun, Map<String, BackupReport> byTarget, Session session) {
     if (session.json()) {
-      try (JsonOut array = JsonOut.array(session.out())) {
-        byTarget.forEach((target, report) -> {
-          Map<String, Object> fields = new LinkedHashMap<>(Map.of("target", target));
-          fields.putAll(fields(report));
-          array.element(fields);
-        });
-      }
+      session.printJson(
+          byTarget.entrySet().stream(),
+          it -> new JsonFields().with("target", it.getKey()).withAll(fields(it.getValue())));
     }
     byTarget.forEach((target, report) -> {
       if (!session.json() && report.failures().isEmpty()) {
@@ -273,14 +263,13 @@ public final class BackupText {
     failures.forEach(why -> session.report(ErrorCode.IO_ERROR, why));
   }
 
-  private static Map<String, Object> fields(BackupReport report) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    report.snapshot().ifPresent(id -> fields.put("snapshot", id));
-    fields.putAll(new TreeMap<>(report.figures()));
-    report.plan().ifPresent(it -> fields.put("plan", RecordJson.fields(it)));
-    fields.put("notes", report.notes());
-    fields.put("failures", report.failures());
-    return fields;
+  private static JsonFields fields(BackupReport report) {
+    return new JsonFields()
+        .withOptional("snapshot", report.snapshot())
+        .withAll(new TreeMap<>(report.figures()))
+        .withOptional("plan", report.plan().map(RecordJson::fields))
+        .with("notes", report.notes())
+        .with("failures", report.failures());
   }
 
   private static String contents(BackupReport report) {

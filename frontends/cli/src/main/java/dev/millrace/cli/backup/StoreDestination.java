@@ -60,7 +60,8 @@ final class StoreDestination {
         arguments.flag("--dry-run"),
         arguments
             .constant("--conflicts", OnDifference.values())
-            .map(it -> new Choices(it, it != OnDifference.REPLACE)));
+            .map(it -> new Choices(it, it != OnDifference.REPLACE)),
+        /* cutoff= */ Optional.empty());
   }
 
   static void print(GetFiles request, BackupReport report, Session session) {

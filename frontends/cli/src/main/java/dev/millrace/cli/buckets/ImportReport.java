@@ -6,6 +6,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.imports.ImportListener;
@@ -14,9 +15,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.s3client.ListedVersion;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -197,20 +196,22 @@ final class ImportReport implements ImportListener, AutoCloseable {
 
   synchronized void print() {
     progress.close();
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("buckets", buckets);
-    json.put("versions", versions);
-    json.put("deleteMarkers", markers);
-    json.put("bytes", bytes);
-    json.put("present", alreadyImported);
-    json.put("failed", failed);
-    json.put("different", different);
-    json.put("repaired", repaired);
-    json.put("removed", removed);
-    json.put("dryRun", mode == ImportRun.Mode.DRY_RUN);
-    json.put("check", mode == ImportRun.Mode.CHECK);
-    json.put(
-        "notCarriedOver", Stream.concat(omitted.stream(), NEVER_CARRIED_OVER.stream()).toList());
+    JsonFields json =
+        new JsonFields()
+            .with("buckets", buckets)
+            .with("versions", versions)
+            .with("deleteMarkers", markers)
+            .with("bytes", bytes)
+            .with("present", alreadyImported)
+            .with("failed", failed)
+            .with("different", different)
+            .with("repaired", repaired)
+            .with("removed", removed)
+            .with("dryRun", mode == ImportRun.Mode.DRY_RUN)
+            .with("check", mode == ImportRun.Mode.CHECK)
+            .with(
+                "notCarriedOver",
+                Stream.concat(omitted.stream(), NEVER_CARRIED_OVER.stream()).toList());
     session.printResult(json, summary());
     if (session.json() || buckets.isEmpty()) {
       return;

@@ -6,6 +6,7 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.client.operation.RetentionOperations;
@@ -15,12 +16,7 @@ import dev.millrace.client.operation.RetentionOperations.RuleEffect;
 import dev.millrace.client.operation.RetentionOperations.SetRule;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings.Versioning;
-import dev.millrace.model.NotFoundErrors;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// The `millrace keep` command. It shows or changes a bucket's *keep rule*, which says how long the
 /// bucket keeps files and old versions. S3 lifecycle rules can set further limits, which are shown
@@ -73,14 +69,14 @@ public final class KeepCommand implements Command {
             new SetRule(bucket, oldVersions, byRequests, dryRun));
     Versioning versioning = versioning(bucket, session);
     if (session.json()) {
-      Map<String, @Nullable Object> fields = fields(effect.rule(), versioning);
-      fields.put("notBeforeMillis", effect.notBeforeMillis());
-      fields.put("dueVersions", effect.dueVersions());
-      fields.put("dueBytes", effect.dueBytes());
-      fields.put("laterVersions", effect.laterVersions());
-      fields.put("complete", effect.complete());
-      fields.put("dryRun", dryRun);
-      session.printJson(fields);
+      session.printJson(
+          fields(effect.rule(), versioning)
+              .with("notBeforeMillis", effect.notBeforeMillis())
+              .with("dueVersions", effect.dueVersions())
+              .with("dueBytes", effect.dueBytes())
+              .with("laterVersions", effect.laterVersions())
+              .with("complete", effect.complete())
+              .with("dryRun", dryRun));
     } else {
       session.line(text(effect.rule(), versioning));
       printEffect(effect, dryRun, session);
@@ -122,22 +118,18 @@ public final class KeepCommand implements Command {
   }
 
   private static Versioning versioning(BucketName name, Session session) {
-    return session.files().buckets().stream()
-        .filter(bucket -> bucket.name().equals(name))
-        .findFirst()
-        .orElseThrow(() -> NotFoundErrors.bucket(name, List.of()))
-        .settings()
-        .versioning();
+    return BucketArguments.find(name, session).settings().versioning();
   }
 
-  private static Map<String, @Nullable Object> fields(KeepRule rule, Versioning versioning) {
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("bucket", rule.bucket().value());
-    fields.put("files", rule.byRequests() ? BY_REQUESTS : ALWAYS);
-    fields.put("oldVersionsMillis", rule.oldVersionsMillis().orElse(null));
-    fields.put("versioning", Printable.word(versioning));
+  private static JsonFields fields(KeepRule rule, Versioning versioning) {
+    JsonFields fields =
+        new JsonFields()
+            .with("bucket", rule.bucket().value())
+            .with("files", rule.byRequests() ? BY_REQUESTS : ALWAYS)
+            .with("oldVersionsMillis", rule.oldVersionsMillis())
+            .with("versioning", Printable.word(versioning));
     if (!rule.lifecycle().isEmpty()) {
-      fields.put("lifecycle", rule.lifecycle().stream().map(RecordJson::fields).toList());
+      fields.with("lifecycle", rule.lifecycle().stream().map(RecordJson::fields).toList());
     }
     return fields;
   }

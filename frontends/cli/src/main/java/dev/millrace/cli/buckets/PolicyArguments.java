@@ -1,6 +1,7 @@
 package dev.millrace.cli.buckets;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Session;
@@ -61,11 +62,7 @@ public final class PolicyArguments {
     if (!session.access().leadsToCluster(session.home())) {
       return 0; // Spare `mb` the request, and the JSON binding that it loads.
     }
-    try {
-      return session.cluster().status().map(ClusterStatus::domains).orElse(0L).intValue();
-    } catch (MillraceException _) {
-      return 0; // The number is only used for advice, so the command shouldn't fail.
-    }
+    return Failures.emptyOnFailure(() -> session.clusterStatus().domains()).orElse(0L).intValue();
   }
 
   public static String describe(StoragePolicy policy) {
@@ -74,12 +71,8 @@ public final class PolicyArguments {
 
   /// The caller's buckets that are erasure-coded.
   public static List<Bucket> erasureCodedBuckets(Session session) {
-    try {
-      return session.files().buckets().stream()
-          .filter(bucket -> bucket.policy() instanceof StoragePolicy.Erasure)
-          .toList();
-    } catch (MillraceException _) {
-      return List.of(); // The list is only used for advice, so the command shouldn't fail.
-    }
+    return Failures.emptyOnFailure(() -> session.files().buckets()).orElse(List.of()).stream()
+        .filter(bucket -> bucket.policy() instanceof StoragePolicy.Erasure)
+        .toList();
   }
 }

@@ -7,9 +7,7 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.StoragePolicy;
-import java.util.List;
 import java.util.Optional;
 
 /// Shows or changes a bucket's storage policy (replication or erasure coding).
@@ -35,14 +33,7 @@ public final class PolicyCommand implements Command {
     Optional<Boolean> fullWrites = arguments.binaryChoice("--full-writes", ALWAYS, IF_POSSIBLE);
     Optional<StoragePolicy> policy =
         arguments.optionalWord(1).map(text -> PolicyArguments.parse(text, arguments, session));
-    List<Bucket> all = session.files().buckets();
-    Bucket before =
-        all.stream()
-            .filter(bucket -> bucket.name().equals(name))
-            .findFirst()
-            .orElseThrow(() ->
-                NotFoundErrors.bucket(
-                    name, all.stream().map(other -> other.name().value()).toList()));
+    Bucket before = BucketArguments.find(name, session);
     Bucket bucket =
         policy.isEmpty() && fullWrites.isEmpty()
             ? before

@@ -12,7 +12,6 @@ import dev.millrace.client.operation.AlertOperations;
 import dev.millrace.client.operation.AlertOperations.AlertSettings;
 import dev.millrace.client.operation.AlertOperations.ChangeAlertSettings;
 import dev.millrace.client.operation.EventOperations;
-import dev.millrace.client.operation.RecordJson;
 import java.util.List;
 import java.util.Optional;
 
@@ -78,7 +77,7 @@ public final class AlertsCommand implements Command {
 
   private static void print(AlertSettings settings, Session session) {
     if (session.json()) {
-      session.printJson(RecordJson.fields(settings));
+      session.printJson(settings);
       return;
     }
     session.field("webhook", settings.webhookServer().orElse("none"));

@@ -8,10 +8,9 @@ import dev.millrace.cli.command.NodeAccess.CatalogReport;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Printable;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /// `millrace catalog` restores a lost catalog (the metadata database) from its saved copies,
@@ -65,10 +64,10 @@ public final class CatalogRepairCommand implements Command {
 
   private static void show(Session session, CatalogReport report) {
     if (session.json()) {
-      Map<String, Object> fields = new LinkedHashMap<>();
-      report.figures().forEach(it -> fields.put(it.name().replace(' ', '_'), it.value()));
-      fields.put("notes", report.notes());
-      fields.put("failures", report.failures());
+      JsonFields fields = new JsonFields();
+      report.figures().forEach(it -> fields.with(it.name().replace(' ', '_'), it.value()));
+      fields.with("notes", report.notes());
+      fields.with("failures", report.failures());
       session.printJson(fields);
     } else {
       report.figures().forEach(it -> session.line(Printable.of(it.name()) + ": " + it.value()));

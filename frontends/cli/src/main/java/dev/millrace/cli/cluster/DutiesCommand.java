@@ -4,15 +4,13 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
 import dev.millrace.client.operation.DutyOperations;
 import dev.millrace.client.operation.DutyOperations.DutyStatus;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Lists the background tasks (duties) of all nodes.
 public final class DutiesCommand implements Command {
@@ -26,7 +24,7 @@ public final class DutiesCommand implements Command {
   public void run(Arguments arguments, Session session) {
     session.list(
         session.call(DutyOperations.LIST_DUTIES).duties().stream(),
-        duty -> fields(duty),
+        DutiesCommand::fields,
         new Table("NODE", "DUTY", "STATE", "LAST SUCCESS", ">FAILURES", "LAST ERROR"),
         duty ->
             List.of(
@@ -46,14 +44,13 @@ public final class DutiesCommand implements Command {
     return duty.overdue().orElse(false) ? "overdue" : Printable.word(duty.state());
   }
 
-  private static Map<String, @Nullable Object> fields(DutyStatus duty) {
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("name", duty.name());
-    fields.put("node", duty.node());
-    fields.put("state", state(duty));
-    fields.put("last_success", duty.lastSuccessMillis().map(JsonViews::time).orElse(null));
-    fields.put("failures", duty.failures().orElse(null));
-    fields.put("last_error", duty.lastError().orElse(null));
-    return fields;
+  private static JsonFields fields(DutyStatus duty) {
+    return new JsonFields()
+        .with("name", duty.name())
+        .with("node", duty.node())
+        .with("state", state(duty))
+        .with("last_success", duty.lastSuccessMillis().map(JsonViews::time))
+        .with("failures", duty.failures())
+        .with("last_error", duty.lastError());
   }
 }

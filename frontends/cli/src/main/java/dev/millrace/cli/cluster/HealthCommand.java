@@ -1,7 +1,7 @@
 package dev.millrace.cli.cluster;
 
-import dev.millrace.base.Failures;
-import dev.millrace.base.MillraceException;
+import static dev.millrace.client.operation.Operation.NONE;
+
 import dev.millrace.cli.backup.BackupText;
 import dev.millrace.cli.buckets.PolicyArguments;
 import dev.millrace.cli.command.Arguments;
@@ -16,6 +16,7 @@ import dev.millrace.cli.show.StandardOutput;
 import dev.millrace.client.operation.BackupOperations;
 import dev.millrace.client.operation.BackupOperations.BackupStatus;
 import dev.millrace.client.operation.HealthOperations;
+import dev.millrace.client.operation.HealthOperations.LastBackup;
 import dev.millrace.client.operation.HealthOperations.Protection;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.PolicyAdvice;
@@ -27,9 +28,7 @@ import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// `millrace health` shows the problems that need attention, and the redundancy *ledger*: how many
 /// file versions are below their target number of copies, at risk or lost. The command fails unless
@@ -54,15 +53,14 @@ public final class HealthCommand implements Command {
       session.status(ExitStatus.FAILED);
     }
     Redundancy ledger = report.redundancy();
-    Optional<BackupStatus> backup = backup(session);
+    Optional<BackupStatus> backup = session.tryCall(BackupOperations.STATUS, NONE);
     Optional<Protection> protection = protection(session);
     boolean unprotected = protection.equals(Optional.of(Protection.NOT_PROTECTED));
     if (session.json()) {
-      Map<String, @Nullable Object> fields =
-          ClusterJsonViews.health(report.healthy(), ledger, report.problems());
-      protection.ifPresent(it -> fields.put("protection", it.name().toLowerCase(Locale.ROOT)));
-      backup.ifPresent(status -> fields.put("backup", BackupText.summaryFields(status)));
-      session.printJson(fields);
+      session.printJson(
+          ClusterJsonViews.health(report.healthy(), ledger, report.problems())
+              .withOptional("protection", protection.map(it -> it.name().toLowerCase(Locale.ROOT)))
+              .withOptional("backup", backup.map(BackupText::summaryFields)));
       return;
     }
     StandardOutput out = session.out();
@@ -92,17 +90,7 @@ public final class HealthCommand implements Command {
 
   /// Returns whether the files are protected, or empty if the node can't tell.
   public static Optional<Protection> protection(Session session) {
-    try {
-      return session.call(HealthOperations.LAST_BACKUP).protection();
-    } catch (MillraceException _) {
-      return Optional.empty(); // The health report lists what the node couldn't read.
-    }
-  }
-
-  /// Returns the backup status, or empty if the call fails, for example because the node's release
-  /// has no backups.
-  private static Optional<BackupStatus> backup(Session session) {
-    return Failures.emptyOnFailure(() -> session.call(BackupOperations.STATUS));
+    return session.tryCall(HealthOperations.LAST_BACKUP, NONE).flatMap(LastBackup::protection);
   }
 
   static void print(List<Problem> problems, MachineNames names, StandardOutput out) {

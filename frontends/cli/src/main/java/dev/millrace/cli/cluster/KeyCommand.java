@@ -4,11 +4,10 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Admin.KeyRotation;
 import dev.millrace.client.operation.AccessOperations;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /// Rotates the master key.
 public final class KeyCommand implements Command {
@@ -24,19 +23,18 @@ public final class KeyCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
-    // There is only one action. This call rejects any other word in its place.
-    var _ = arguments.action();
+
     boolean inCluster = session.cluster().status().isPresent();
     if (inCluster) {
       session.printNotice(
           "waiting for every master and gateway to receive the new key or be marked as lost");
     }
-    Map<String, Object> fields = new LinkedHashMap<>();
+    JsonFields fields = new JsonFields();
     KeyRotation rotation;
     if (arguments.flag("--end-credentials")) {
       var done = session.call(AccessOperations.END_CREDENTIALS);
       rotation = new KeyRotation(done.masterKeyNumber(), done.rewrapped());
-      fields.put("ended", done.ended());
+      fields.with("ended", done.ended());
       session.printNotice(
           "the home has a new token, and all sessions, tokens, access keys, links, invitations and volunteers have been revoked. Passwords, policies, ACLs and backup targets are unchanged: reset the account passwords and review 'millrace access'");
     } else {
@@ -46,10 +44,8 @@ public final class KeyCommand implements Command {
             "access keys and links stay valid: if a machine was stolen, add --end-credentials to revoke them");
       }
     }
-    fields.put("masterKeyNumber", rotation.masterKeyNumber());
-    fields.put("rewrapped", rotation.rewrapped());
     session.printResult(
-        fields,
+        fields.withAll(JsonFields.of(rotation)),
         "master key %s is in use now; it wraps %s"
             .formatted(
                 rotation.masterKeyNumber(), Printable.count(rotation.rewrapped(), "data key")));

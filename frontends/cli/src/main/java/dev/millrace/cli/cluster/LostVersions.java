@@ -2,10 +2,8 @@ package dev.millrace.cli.cluster;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
-import dev.millrace.base.Limits;
 import dev.millrace.cli.command.ExitStatus;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Files;
@@ -18,7 +16,6 @@ import dev.millrace.model.cluster.Redundancy;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Lists all unreadable file versions for `millrace health --lost`. It first asks for a fresh
 /// *ledger*, the node's count of versions by their number of copies, and searches the buckets only
@@ -35,11 +32,13 @@ final class LostVersions {
     if (ledger.counting() || ledger.lost() > 0) {
       session.status(ExitStatus.FAILED);
     }
-    try (JsonOut json = session.json() ? JsonOut.array(session.out()) : null) {
-      if (ledger.lost() > 0) {
-        buckets(session.files()).forEach(bucket -> print(session, bucket, json));
-      }
-    }
+    List<BucketName> buckets = ledger.lost() > 0 ? buckets(session.files()) : List.of();
+    session.list(
+        buckets.stream().flatMap(bucket -> lostIn(bucket, session)),
+        JsonViews::ref,
+        ref ->
+            session.line(
+                ref.version().orElseThrow() + "  " + Printable.of(ref.bucket() + "/" + ref.key())));
   }
 
   /// The buckets whose versions the ledger counts.
@@ -53,24 +52,16 @@ final class LostVersions {
         .toList();
   }
 
-  private static void print(Session session, BucketName bucket, @Nullable JsonOut json) {
+  private static Stream<ObjectRef> lostIn(BucketName bucket, Session session) {
     Files files = session.files();
-    Optional<ListRequest> next =
-        Optional.of(new ListRequest(bucket, "", "", true, Optional.empty(), Limits.PAGE_ENTRIES));
-    while (next.isPresent()) {
-      session.stop().check();
-      ListPage page = page(files, next.get());
-      for (ObjectRef ref :
-          files.lost(page.entries().stream().map(listed -> listed.in(bucket)).toList())) {
-        String version = ref.version().orElseThrow().toString();
-        if (json == null) {
-          session.line(version + "  " + Printable.of(bucket + "/" + ref.key()));
-        } else {
-          json.element(JsonViews.ref(ref));
-        }
-      }
-      next = page.next().map(next.get()::from);
-    }
+    return ListRequest.versions(bucket, "")
+        .pages(request -> page(files, request))
+        .flatMap(page -> {
+          session.stop().check();
+          return files
+              .lost(page.entries().stream().map(listed -> listed.in(bucket)).toList())
+              .stream();
+        });
   }
 
   private static ListPage page(Files files, ListRequest request) {

@@ -4,11 +4,10 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.show.Table;
+import dev.millrace.client.api.AdminOperations.ListedMonitor;
 import dev.millrace.model.cluster.MonitorStatus;
 import dev.millrace.model.cluster.ProcessTable;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /// `millrace monitors` lists the monitors (the supervisor processes that restart each machine's
 /// nodes), each with the nodes that it runs.
@@ -17,7 +16,7 @@ public final class MonitorsCommand implements Command {
   public void run(Arguments arguments, Session session) {
     List<MonitorStatus> monitors = session.millrace().admin().cluster().monitors();
     if (session.json()) {
-      session.printJson(monitors.stream(), monitor -> toJson(monitor));
+      session.printJson(monitors.stream(), ListedMonitor::of);
       return;
     }
     if (monitors.isEmpty()) {
@@ -48,25 +47,5 @@ public final class MonitorsCommand implements Command {
 
   private static String pid(long pid) {
     return pid == 0 ? "-" : Long.toString(pid);
-  }
-
-  private static Map<String, Object> toJson(MonitorStatus monitor) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("machine", monitor.machine());
-    fields.put("host", monitor.host());
-    fields.put("state", monitor.state().toString());
-    fields.put("pid", monitor.table().pid());
-    fields.put("nodes", monitor.table().processes().stream().map(MonitorsCommand::toJson).toList());
-    return fields;
-  }
-
-  private static Map<String, Object> toJson(ProcessTable.Entry node) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("home", node.home());
-    fields.put("state", node.state().toString());
-    fields.put("pid", node.pid());
-    fields.put("restarts", node.restarts());
-    fields.put("note", node.note());
-    return fields;
   }
 }

@@ -47,11 +47,9 @@ public final class NodesCommand implements Command {
     Optional<String> level = session.millrace().admin().sandboxLevel().map(SandboxLevel::label);
     session.list(
         session.millrace().admin().nodes().stream(),
-        node -> {
-          var fields = ClusterJsonViews.standaloneNode(node, ProductVersion.current());
-          fields.put("sandbox_level", level.orElse(null));
-          return fields;
-        },
+        node ->
+            ClusterJsonViews.standaloneNode(node, ProductVersion.current())
+                .with("sandbox_level", level),
         new Table(
             "NODE", "STATE", "HOST", "ADDRESS", ">STORED", ">FREE", ">DAMAGED", "ROLES", "SANDBOX"),
         node ->

@@ -5,9 +5,10 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ExitStatus;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.show.ClusterJsonViews;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Admin.NodeScrub;
+import dev.millrace.client.operation.RecordJson;
 import dev.millrace.model.ScrubSummary;
 import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.MachineNames;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Verifies all stored data. The command fails if damage remains, a version is lost, lost versions
 /// are still being counted, or a node could not be scrubbed.
@@ -42,12 +42,12 @@ public final class ScrubCommand implements Command {
       session.status(ExitStatus.FAILED);
     }
     if (session.json()) {
-      Map<String, @Nullable Object> fields = fields(total);
-      // Null means unknown: an unfinished count has found nothing so far.
-      fields.put("lost", counting && lost == 0 ? null : lost);
-      fields.put("problems", problems.stream().map(ClusterJsonViews::problem).toList());
-      fields.put("nodes", nodes.stream().map(ScrubCommand::fields).toList());
-      session.printJson(fields);
+      session.printJson(
+          JsonFields.of(total)
+              // Null means unknown: an unfinished count has found nothing so far.
+              .with("lost", counting && lost == 0 ? null : lost)
+              .with("problems", problems.stream().map(RecordJson::fields).toList())
+              .with("nodes", nodes.stream().map(ScrubCommand::fields).toList()));
       return;
     }
     for (NodeScrub node : nodes) {
@@ -87,21 +87,9 @@ public final class ScrubCommand implements Command {
             : "");
   }
 
-  private static Map<String, @Nullable Object> fields(NodeScrub node) {
-    Map<String, @Nullable Object> fields = fields(node.summary());
-    fields.put("id", node.node().toString());
-    fields.put("failure", node.failure().orElse(null));
-    return fields;
-  }
-
-  private static Map<String, @Nullable Object> fields(ScrubSummary report) {
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("chunks", report.chunks());
-    fields.put("bytes", report.bytes());
-    fields.put("damaged", report.damaged());
-    fields.put("repaired", report.repaired());
-    fields.put("damagedCount", report.damagedCount());
-    fields.put("repairedCount", report.repairedCount());
-    return fields;
+  private static JsonFields fields(NodeScrub node) {
+    return JsonFields.of(node.summary())
+        .with("id", node.node().toString())
+        .with("failure", node.failure());
   }
 }

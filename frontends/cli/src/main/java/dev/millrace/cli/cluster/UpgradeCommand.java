@@ -21,8 +21,7 @@ public final class UpgradeCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
-    // There is only one action. This call rejects any other word in its place.
-    var _ = arguments.action();
+
     int format = session.cluster().finishUpgrade();
     session.printResult(Map.of("format", format), "the cluster writes format " + format);
   }

@@ -55,6 +55,8 @@ public final class Arguments {
 
   /// Returns the options that the user gave but the chosen action doesn't use. Options that all
   /// commands share are never included. The list is empty for a command without actions.
+  ///
+  /// @throws UsageException if the action or its arguments are wrong
   public List<String> ignoredOptions() {
     if (subcommands.usages().isEmpty()) {
       return List.of();

@@ -3,6 +3,7 @@ package dev.millrace.cli.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.ShellWords;
 import dev.millrace.cli.setup.NodeService;
@@ -34,7 +35,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -237,6 +237,12 @@ public final class Session implements AutoCloseable {
     return call(operation, Operation.NONE);
   }
 
+  /// Makes a call whose result only supplements the command's output. Returns empty if it fails.
+  public <Q extends Record, A extends Record> Optional<A> tryCall(
+      Operation<Q, A> operation, Q request) {
+    return Failures.emptyOnFailure(() -> call(operation, request));
+  }
+
   /// Makes an admin call that concerns only this home's own node, rather than the whole cluster. If
   /// the home doesn't belong to a cluster node, the call uses the ordinary connection.
   public <T> T callAtLocalNode(Function<Admin, T> call) {
@@ -320,24 +326,29 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  public void printJson(Map<String, ? extends @Nullable Object> fields) {
-    JsonOut.object(out, fields);
+  public void printJson(Object value) {
+    JsonOut.object(out, value);
   }
 
   /// Streams the items to standard output as a JSON array.
-  public <T> void printJson(Stream<T> items, JsonView<T> view) {
+  public <T> void printJson(Stream<T> items, Function<T, ?> view) {
     try (JsonOut array = JsonOut.array(out)) {
-      items.forEach(item -> array.element(view.fields(item)));
+      items.forEach(item -> array.element(view.apply(item)));
     }
   }
 
-  /// Converts a list item to the fields that `--json` prints.
-  public interface JsonView<T> {
-    Map<String, ? extends @Nullable Object> fields(T item);
+  /// Prints a list: as a JSON array with `--json`, and otherwise by passing each item to `print`.
+  public <T> void list(Stream<T> items, Function<T, ?> view, Consumer<T> print) {
+    if (json()) {
+      printJson(items, view);
+    } else {
+      items.forEach(print);
+    }
   }
 
   /// Prints a list: as a JSON array with `--json`, and otherwise as the rows of a table.
-  public <T> void list(Stream<T> items, JsonView<T> view, Table table, Function<T, List<?>> cells) {
+  public <T> void list(
+      Stream<T> items, Function<T, ?> view, Table table, Function<T, List<?>> cells) {
     if (json()) {
       printJson(items, view);
     } else {
@@ -355,13 +366,10 @@ public final class Session implements AutoCloseable {
     list(records.stream(), RecordJson::fields, table, cells);
   }
 
-  /// Writes a record as JSON, or a line of text, depending on --json.
-  public void printResult(Record json, String text) {
-    printResult(json() ? RecordJson.fields(json) : Map.of(), text);
-  }
-
   /// Writes a JSON object or a line of text, depending on --json.
-  public void printResult(Map<String, ? extends @Nullable Object> json, String text) {
+  ///
+  /// @param json a `JsonFields`, a map or a record
+  public void printResult(Object json, String text) {
     if (json()) {
       JsonOut.object(out, json);
     } else {

@@ -38,9 +38,7 @@ record Subcommands(String command, List<String> usages) {
   /// Returns the given options that [#choose] accepts but the chosen action doesn't use. Scripts
   /// may pass such options, so they cause a warning rather than an error.
   List<String> ignoredOptions(Arguments arguments, List<String> given) {
-    if (given.isEmpty()) {
-      return List.of();
-    }
+
     String action = choose(arguments);
     List<String> actionTokens =
         List.of((action.isEmpty() ? usages.getFirst() : usageOf(action)).split(" ", -1));

@@ -10,6 +10,7 @@ import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Passwords;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
@@ -32,7 +33,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// Implements `millrace environments`, which stores, lists and removes the environments in which
 /// commands run: conda environments, venvs and container images. Each environment is stored as one
@@ -90,9 +90,10 @@ public final class EnvironmentsCommand implements Command {
     }
     // If the archive equals the current version, nothing is stored and that version is returned.
     boolean changed = !before.equals(Optional.of(stored));
-    Map<String, @Nullable Object> fields = JsonViews.version(stored);
-    fields.put("changed", changed);
-    fields.put("image", ImageInfo.in(stored.metadata()).map(JsonViews::image).orElse(null));
+    JsonFields fields =
+        JsonViews.version(stored)
+            .with("changed", changed)
+            .with("image", ImageInfo.in(stored.metadata()).map(JsonFields::of));
     session.printResult(
         fields,
         "environment %1$s is %2$s, %3$s: use it with 'millrace run --environment %1$s'"
@@ -245,13 +246,11 @@ public final class EnvironmentsCommand implements Command {
     // Give each row both as JSON fields and as table cells. `>` right-aligns a column.
     session.list(
         rows.stream(),
-        row -> {
-          Map<String, @Nullable Object> fields = JsonViews.listed(row.file());
-          fields.put("bucket", folder.bucket().value());
-          fields.put("name", row.name());
-          fields.put("image", row.image().map(JsonViews::image).orElse(null));
-          return fields;
-        },
+        row ->
+            JsonViews.listed(row.file())
+                .with("bucket", folder.bucket().value())
+                .with("name", row.name())
+                .with("image", row.image().map(JsonFields::of)),
         new Table("NAME", ">SIZE", "STORED", "VERSION", "DIGEST", "IMAGE"),
         row ->
             List.of(

@@ -21,7 +21,6 @@ import dev.millrace.model.Listed;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -84,14 +83,7 @@ final class AffectedLinksAndAnalyses {
   /// the first page of each scope is checked.
   private void warnAboutVersionsLeft() {
     for (KeyScope scope : scopes) {
-      var request =
-          new ListRequest(
-              scope.bucket(),
-              scope.path(),
-              /* delimiter= */ "",
-              /* allVersions= */ true,
-              /* after= */ Optional.empty(),
-              Limits.PAGE_ENTRIES);
+      var request = ListRequest.versions(scope.bucket(), scope.path());
       List<Listed> entries = session.files().list(request).entries();
       // Each key's entries are listed newest first. Look for a current delete marker that is
       // followed by at least two more entries for the same key.

@@ -11,10 +11,12 @@ import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.KeptOutputText;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Files;
+import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.QuotaOperations;
 import dev.millrace.client.operation.QuotaOperations.BucketUsage;
 import dev.millrace.client.operation.QuotaOperations.BucketUsages;
@@ -27,9 +29,7 @@ import dev.millrace.model.quota.VersionCharges;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +73,10 @@ public final class DiskUseCommand implements Command {
             ? files.buckets().stream().map(bucket -> new ObjectName(bucket.name(), "")).toList()
             : ObjectName.parseAll(arguments.words());
     SelectionOptions options = new SelectionOptions(Reach.TREE, SelectionOptions.filter(arguments));
-    BucketUsages usages = usages(session);
+    BucketUsages usages =
+        session
+            .tryCall(QuotaOperations.LIST_USAGE, Operation.NONE)
+            .orElse(new BucketUsages(List.of(), List.of(), List.of()));
     try (Sums sums =
         new Sums(
             session,
@@ -101,14 +104,6 @@ public final class DiskUseCommand implements Command {
               session.printNotice(
                   "bucket '%s': on the disks, %s"
                       .formatted(bucket.name(), PolicyArguments.describe(bucket.policy()))));
-    }
-  }
-
-  private static BucketUsages usages(Session session) {
-    try {
-      return session.call(QuotaOperations.LIST_USAGE);
-    } catch (MillraceException _) {
-      return new BucketUsages(List.of(), List.of()); // The totals are only a supplement.
     }
   }
 
@@ -245,16 +240,14 @@ public final class DiskUseCommand implements Command {
     /// Takes the total of a bucket from the catalog. Returns false for a user who may read only
     /// some folders, and for a server without these totals.
     private boolean useCatalogTotal(ObjectName name, Open root) {
-      try {
-        BucketUsage usage =
-            session.call(
-                QuotaOperations.GET_BUCKET, new RetentionOperations.OfBucket(name.bucket()));
+      var total =
+          session.tryCall(
+              QuotaOperations.GET_BUCKET, new RetentionOperations.OfBucket(name.bucket()));
+      total.ifPresent(usage -> {
         root.bytes = usage.currentBytes();
         root.count = usage.currentFiles();
-        return true;
-      } catch (MillraceException _) {
-        return false;
-      }
+      });
+      return total.isPresent();
     }
 
     /// Returns the index in `key` at which the subfolders of the requested folder begin. For the
@@ -297,18 +290,19 @@ public final class DiskUseCommand implements Command {
 
     private void line(ObjectName name, Open folder) {
       if (json != null) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("bucket", name.bucket().value());
-        fields.put("prefix", folder.prefix);
-        fields.put("sizeBytes", folder.bytes);
-        fields.put("count", folder.count);
+        JsonFields fields =
+            new JsonFields()
+                .with("bucket", name.bucket().value())
+                .with("prefix", folder.prefix)
+                .with("sizeBytes", folder.bytes)
+                .with("count", folder.count);
         if (folder.prefix.isEmpty()) {
           Optional.of(keptBytes(name.bucket()))
               .filter(bytes -> bytes > 0)
-              .ifPresent(bytes -> fields.put("keptBytes", bytes));
+              .ifPresent(bytes -> fields.with("keptBytes", bytes));
           usage(name.bucket())
               .filter(it -> it.uploadBytes() > 0)
-              .ifPresent(it -> fields.put("uploadBytes", it.uploadBytes()));
+              .ifPresent(it -> fields.with("uploadBytes", it.uploadBytes()));
         }
         json.element(fields);
         return;

@@ -14,7 +14,6 @@ import dev.millrace.client.operation.EraseOperations.Erasure;
 import dev.millrace.client.operation.EraseOperations.Group;
 import dev.millrace.client.operation.EraseOperations.Item;
 import dev.millrace.client.operation.EraseOperations.Remain;
-import dev.millrace.client.operation.RecordJson;
 import dev.millrace.model.KeyScope;
 import java.time.ZoneId;
 import java.util.List;
@@ -120,7 +119,7 @@ public final class EraseCommand implements Command {
   private static Erasure eraseAndPrint(Session session, Erase request) {
     Erasure erasure = session.millrace().erase(request, session.stop()::check);
     if (session.json()) {
-      session.printJson(RecordJson.fields(erasure));
+      session.printJson(erasure);
     } else {
       print(session, erasure);
     }

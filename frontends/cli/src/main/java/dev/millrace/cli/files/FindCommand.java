@@ -22,6 +22,7 @@ import dev.millrace.client.operation.RecordJson;
 import dev.millrace.client.operation.SnapshotFileOperations;
 import dev.millrace.client.operation.SnapshotFileOperations.OfSnapshotFolder;
 import dev.millrace.client.operation.SnapshotFileOperations.SnapshotFolder;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.search.FileKind;
 import java.time.Instant;
 import java.util.Optional;
@@ -76,25 +77,20 @@ public final class FindCommand implements Command {
             0,
             arguments.flag("--deleted") ? Optional.of(true) : Optional.empty());
     Function<Find, Found> search = searchOf(arguments, session);
-    Found first = search.apply(find);
-    // Fetch the pages lazily. Each page has the cursor for the next one, and the last has none.
-    Stream<Match> matches =
-        Stream.iterate(
-                Optional.of(first),
-                Optional::isPresent,
-                step ->
-                    step.flatMap(Found::next)
-                        .map(after -> {
-                          session.flush();
-                          session.stop().check();
-                          return search.apply(find.step(Optional.of(after), 0));
-                        }))
-            .flatMap(step -> step.orElseThrow().matches().stream());
-    if (session.json()) {
-      session.printJson(matches, RecordJson::fields);
-    } else {
-      matches.forEach(match -> print(match, session));
-    }
+    Stream<Found> pages =
+        Page.chain(
+            search.apply(find),
+            page ->
+                page.next()
+                    .map(after -> {
+                      session.flush();
+                      session.stop().check();
+                      return search.apply(find.step(Optional.of(after), 0));
+                    }));
+    session.list(
+        pages.flatMap(page -> page.matches().stream()),
+        RecordJson::fields,
+        match -> print(match, session));
   }
 
   /// Prints only the name to standard output, which scripts read.

@@ -371,13 +371,10 @@ final class FolderRestore {
           Printable.of("would " + action + " " + name + " " + version.version().orElseThrow()));
       return;
     }
-    Map<String, @Nullable Object> fields = JsonViews.ref(version);
-    fields.put("action", action);
-    fields.put("dryRun", true);
-    print(fields);
+    print(JsonViews.ref(version).with("action", action).with("dryRun", true));
   }
 
-  private void print(Map<String, ? extends @Nullable Object> fields) {
+  private void print(Object fields) {
     if (json != null) {
       json.element(fields);
     }

@@ -1,6 +1,5 @@
 package dev.millrace.cli.files;
 
-import dev.millrace.base.Limits;
 import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.client.Files;
@@ -82,13 +81,9 @@ final class FolderView extends LookaheadIterator<Item> {
       Files files, SelectedObjects selected, String prefix, String delimiter) {
     return new StoredListing(
         files,
-        new ListRequest(
-            selected.bucket(),
-            prefix,
-            delimiter,
-            selected.allVersions(),
-            /* after= */ Optional.empty(),
-            Limits.PAGE_ENTRIES));
+        ListRequest.all(selected.bucket(), prefix)
+            .delimitedBy(delimiter)
+            .withVersions(selected.allVersions()));
   }
 
   /// Converts the objects of a recursive listing to items.

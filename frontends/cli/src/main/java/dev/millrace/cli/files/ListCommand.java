@@ -8,6 +8,7 @@ import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Printable;
@@ -19,7 +20,6 @@ import dev.millrace.sync.StoredListing.Item;
 import java.time.ZoneId;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /// Lists buckets, or the contents of a bucket. A long listing is printed while it arrives.
@@ -88,7 +88,9 @@ public final class ListCommand implements Command {
         session.stop().check();
         Item item = listing.next();
         out.element(
-            item.listed().map(JsonViews::listed).orElseGet(() -> Map.of("prefix", item.name())));
+            item.listed()
+                .map(JsonViews::listed)
+                .orElseGet(() -> new JsonFields().with("prefix", item.name())));
       }
     }
   }

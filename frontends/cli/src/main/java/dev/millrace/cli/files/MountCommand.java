@@ -13,6 +13,7 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.Terminal;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.command.ValueParser;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.local.PathNames;
@@ -22,8 +23,6 @@ import dev.millrace.mount.MountPoint;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
@@ -136,11 +135,12 @@ public final class MountCommand implements Command {
       session.printNotice(
           "no node is running, so other commands on this home wait until the mount ends: to avoid this, run 'millrace up' before mounting");
     }
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("bucket", name.bucket().value());
-    json.put("prefix", name.path());
-    json.put("folder", point.path().toString());
-    json.put("write", writable);
+    JsonFields json =
+        new JsonFields()
+            .with("bucket", name.bucket().value())
+            .with("prefix", name.path())
+            .with("folder", point.path().toString())
+            .with("write", writable);
     session.printResult(
         json,
         Printable.of("mounted " + name + " on " + point.path() + (writable ? "" : ", read-only")));

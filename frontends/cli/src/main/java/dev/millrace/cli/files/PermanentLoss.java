@@ -1,6 +1,7 @@
 package dev.millrace.cli.files;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Confirmation;
 import dev.millrace.cli.command.ObjectName;
@@ -154,20 +155,12 @@ final class PermanentLoss {
   }
 
   private boolean isEmpty(ObjectName target) {
-    try {
-      var first =
-          new ListRequest(
-              target.bucket(),
-              target.path(),
-              /* delimiter= */ "",
-              /* allVersions= */ isSuspended(target.bucket()),
-              /* after= */ Optional.empty(),
-              /* limit= */ 1);
-      var page = files.list(first);
-      return page.entries().isEmpty() && page.next().isEmpty();
-    } catch (MillraceException _) {
-      return false; // The user may be allowed to read the files without listing them.
-    }
+    var first =
+        ListRequest.all(target.bucket(), target.path()).withVersions(isSuspended(target.bucket()));
+    // The user may be allowed to read the files without listing them.
+    return Failures.emptyOnFailure(() -> files.list(first.limitedTo(1)))
+        .filter(page -> page.entries().isEmpty() && page.next().isEmpty())
+        .isPresent();
   }
 
   private Optional<ObjectRef> replaced(Listed source, BucketName bucket, String key) {

@@ -1,6 +1,7 @@
 package dev.millrace.cli.files;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
@@ -136,13 +137,9 @@ public final class PutCommand implements Command {
           folder.path(), session.home(), links, filter, filtered() ? folder.filterPrefix() : "");
     }
 
-    /// A folder that can't be read is reported later, when it is its turn to be stored.
+    /// Returns nothing for a folder that can't be read. Its upload reports the error.
     private Stream<LocalTree> treeIfReadable(PutSource folder) {
-      try {
-        return Stream.of(tree(folder));
-      } catch (MillraceException _) {
-        return Stream.empty();
-      }
+      return Failures.emptyOnFailure(() -> tree(folder)).stream();
     }
 
     private Uploads uploads() {

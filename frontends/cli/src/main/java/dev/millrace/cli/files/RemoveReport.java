@@ -3,6 +3,7 @@ package dev.millrace.cli.files;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Printable;
@@ -11,7 +12,6 @@ import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import java.util.LongSummaryStatistics;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -82,10 +82,8 @@ final class RemoveReport implements AutoCloseable {
     }
   }
 
-  private static Map<String, @Nullable Object> fields(ObjectRef ref, String what) {
-    Map<String, @Nullable Object> fields = JsonViews.ref(ref);
-    fields.put(what, true);
-    return fields;
+  private static JsonFields fields(ObjectRef ref, String what) {
+    return JsonViews.ref(ref).with(what, true);
   }
 
   private String verb() {

@@ -4,13 +4,13 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.Limits;
-import dev.millrace.base.MillraceException;
 import dev.millrace.cli.buckets.PolicyArguments;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.ProvenanceViews;
@@ -19,10 +19,7 @@ import dev.millrace.client.Explanation;
 import dev.millrace.client.operation.FileOperations;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.ObjectInfo;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Shows the details of one object.
 public final class StatCommand implements Command {
@@ -40,19 +37,14 @@ public final class StatCommand implements Command {
     Optional<FileOperations.Popularity> popularity =
         arguments.version().isPresent() ? Optional.empty() : popularity(found, session);
     if (session.json()) {
-      Map<String, @Nullable Object> fields = JsonViews.version(found);
-      fields.put(
-          "provenance",
-          explain(found, session, Integer.MAX_VALUE).map(ProvenanceViews::toJson).orElse(null));
-      popularity.ifPresent(counts -> {
-        fields.put("requests", counts.requests());
-        fields.put(
-            "caches",
-            counts.caches().stream()
-                .map(cache ->
-                    new TreeMap<>(Map.of("machine", cache.machine(), "bytes", cache.bytes())))
-                .toList());
-      });
+      JsonFields fields =
+          JsonViews.version(found)
+              .with(
+                  "provenance",
+                  explain(found, session, Integer.MAX_VALUE).map(ProvenanceViews::toJson));
+      fields.withOptional("requests", popularity.map(FileOperations.Popularity::requests));
+      popularity.ifPresent(
+          it -> fields.with("caches", it.caches().stream().map(JsonFields::of).toList()));
       session.printJson(fields);
       return;
     }
@@ -93,13 +85,9 @@ public final class StatCommand implements Command {
     if (!session.access().leadsToCluster(session.home())) {
       return Optional.empty();
     }
-    try {
-      return session
-          .call(FileOperations.COPIES, new FileOperations.OfFile(found.bucket(), found.key()))
-          .popularity();
-    } catch (MillraceException _) {
-      return Optional.empty();
-    }
+    return session
+        .tryCall(FileOperations.COPIES, new FileOperations.OfFile(found.bucket(), found.key()))
+        .flatMap(FileOperations.Copies::popularity);
   }
 
   private static void printFileAttributes(ObjectInfo found, Session session) {

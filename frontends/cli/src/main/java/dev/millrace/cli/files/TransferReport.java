@@ -6,6 +6,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Printable;
@@ -17,7 +18,6 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -141,11 +141,11 @@ public final class TransferReport implements AutoCloseable {
     copied(bytes);
     progress.update(copiedBytes, /* totalBytes= */ -1, Printable.count(copiedCount, "file"));
     if (asJson) {
-      Map<String, @Nullable Object> fields = JsonViews.ref(version.ref());
-      fields.put("etag", version.etag());
-      fields.put("writtenBytes", bytes);
-      fields.put("target", PathNames.shown(target));
-      print(fields);
+      print(
+          JsonViews.ref(version.ref())
+              .with("etag", version.etag())
+              .with("writtenBytes", bytes)
+              .with("target", PathNames.shown(target)));
     }
   }
 
@@ -167,13 +167,13 @@ public final class TransferReport implements AutoCloseable {
     unchangedCount++;
     showUploads();
     if (asJson && !live) {
-      Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-      fields.put("action", "unchanged");
-      fields.put("source", PathNames.shown(file.path()));
-      fields.put("bucket", bucket.value());
-      fields.put("key", key.value());
-      fields.put("sizeBytes", file.sizeBytes());
-      print(fields);
+      print(
+          new JsonFields()
+              .with("action", "unchanged")
+              .with("source", PathNames.shown(file.path()))
+              .with("bucket", bucket.value())
+              .with("key", key.value())
+              .with("sizeBytes", file.sizeBytes()));
     }
   }
 
@@ -286,11 +286,11 @@ public final class TransferReport implements AutoCloseable {
     session.warnIfUnderReplicated(version);
     showUploads();
     if (asJson) {
-      Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-      fields.put("action", action);
-      fields.put("source", source);
-      fields.putAll(JsonViews.version(version));
-      print(fields);
+      print(
+          new JsonFields()
+              .with("action", action)
+              .with("source", source)
+              .withAll(JsonViews.version(version)));
     } else if (live) {
       log(
           "%s %s/%s, %s"
@@ -307,7 +307,7 @@ public final class TransferReport implements AutoCloseable {
     session.flush();
   }
 
-  private void print(Map<String, ? extends @Nullable Object> fields) {
+  private void print(Object fields) {
     if (json != null) {
       json.element(fields);
     } else {
@@ -336,11 +336,11 @@ public final class TransferReport implements AutoCloseable {
       session.line(text + Printable.of(bucket + "/" + key));
       return;
     }
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("action", action);
-    fields.put("bucket", bucket.value());
-    fields.put("key", key.value());
-    print(fields);
+    print(
+        new JsonFields()
+            .with("action", action)
+            .with("bucket", bucket.value())
+            .with("key", key.value()));
   }
 
   private void printAction(String action, String text, String target) {

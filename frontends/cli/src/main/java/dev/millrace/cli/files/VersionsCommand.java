@@ -5,6 +5,7 @@ import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Lists all versions of one object.
 public final class VersionsCommand implements Command {
@@ -74,10 +74,8 @@ public final class VersionsCommand implements Command {
   }
 
   private record VersionWithAuthor(VersionInfo version, Optional<String> author) {
-    Map<String, @Nullable Object> json() {
-      Map<String, @Nullable Object> fields = JsonViews.version(version);
-      fields.put("author", author.orElse(null));
-      return fields;
+    JsonFields json() {
+      return JsonViews.version(version).with("author", author);
     }
   }
 }

@@ -94,7 +94,8 @@ final class WholeMove {
             arguments.flag(MERGE),
             onConflict,
             arguments.flag(LEAVE_RIGHTS),
-            arguments.flag(YES));
+            arguments.flag(YES),
+            /* cutoff= */ Optional.empty());
     Plan plan = session.call(MoveOperations.PLAN, request);
     if (arguments.flag(DRY_RUN)) {
       Stream<String> conflicts =
@@ -151,14 +152,7 @@ final class WholeMove {
   /// so `covers` is needed to rule out a longer name, such as `ab` for the file `a`.
   private static boolean exists(Files files, KeyScope scope) {
     return files
-        .list(
-            new ListRequest(
-                scope.bucket(),
-                scope.path(),
-                /* delimiter= */ "",
-                /* allVersions= */ true,
-                /* after= */ Optional.empty(),
-                /* limit= */ 1))
+        .list(ListRequest.versions(scope.bucket(), scope.path()).limitedTo(1))
         .entries()
         .stream()
         .anyMatch(it -> scope.covers(KeyScope.of(scope.bucket(), it.key())));

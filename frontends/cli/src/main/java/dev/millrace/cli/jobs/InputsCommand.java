@@ -1,22 +1,18 @@
 package dev.millrace.cli.jobs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toSet;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
-import dev.millrace.base.Limits;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
-import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Table;
 import dev.millrace.client.Files;
 import dev.millrace.client.api.JobJson;
-import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.operation.RuleOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobFilter;
@@ -35,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// `millrace inputs` lists the copies of local files that were uploaded as job inputs or with
 /// `--ship` (files that a job's program needs, such as scripts), or deletes them before they
@@ -80,19 +75,12 @@ public final class InputsCommand implements Command {
   /// Lists all versions of the uploaded copies, because each version counts towards the quota.
   /// Files that never expire, such as stored software environments, are omitted.
   private static Stream<Copy> copies(Session session, BucketName bucket) {
-    var request =
-        new ListRequest(
-            bucket,
-            /* prefix= */ "",
-            /* delimiter= */ "",
-            /* allVersions= */ true,
-            /* after= */ Optional.empty(),
-            Limits.PAGE_ENTRIES);
-    var listing = new StoredListing(session.files(), request);
-    return listing.stream()
-        .map(item -> item.listed().orElseThrow())
-        .filter(listed -> !listed.deleteMarker() && !ProgramFiles.isPermanent(bucket, listed.key()))
-        .map(listed -> new Copy(bucket, listed));
+    return new StoredListing(session.files(), ListRequest.versions(bucket, ""))
+        .stream()
+            .map(item -> item.listed().orElseThrow())
+            .filter(
+                listed -> !listed.deleteMarker() && !ProgramFiles.isPermanent(bucket, listed.key()))
+            .map(listed -> new Copy(bucket, listed));
   }
 
   /// Returns the shipped files that no rule or unfinished job needs. If one file in a top-level
@@ -112,7 +100,7 @@ public final class InputsCommand implements Command {
             .map(rule ->
                 session.call(RuleOperations.GET_RULE, new RuleOperations.RuleName(rule.name())))
             .flatMap(rule -> rule.definition().job().stream())
-            .map(json -> JobJson.request(JsonObject.parse(json.getBytes(UTF_8))).program());
+            .map(json -> JobJson.request(json).program());
     Stream<Program> jobPrograms =
         session.jobs().stream(new JobFilter(/* owner= */ Optional.empty(), /* unfinished= */ true))
             .map(it -> it.job().spec().program());
@@ -136,25 +124,15 @@ public final class InputsCommand implements Command {
   private static void list(Session session) {
     Stream<Copy> copies =
         Stream.of(BucketName.INPUTS, BucketName.PROGRAMS).flatMap(it -> copies(session, it));
-    if (session.json()) {
-      try (JsonOut out = JsonOut.array(session.out())) {
-        copies.forEach(copy -> {
-          Map<String, @Nullable Object> fields = JsonViews.listed(copy.listed());
-          fields.put("copyOf", copy.name());
-          out.element(fields);
-        });
-      }
-      return;
-    }
-    // A leading `>` aligns the column to the right.
-    Table table = new Table(">SIZE", "STORED", "COPY OF");
-    for (Copy copy : copies.sorted(Comparator.comparing(Copy::name)).toList()) {
-      table.row(
-          ByteUnits.format(copy.listed().sizeBytes()),
-          session.time(copy.listed().createdMillis()),
-          copy.name());
-    }
-    table.print(session.out());
+    session.list(
+        session.json() ? copies : copies.sorted(Comparator.comparing(Copy::name)),
+        copy -> JsonViews.listed(copy.listed()).with("copyOf", copy.name()),
+        new Table(">SIZE", "STORED", "COPY OF"),
+        copy ->
+            List.of(
+                ByteUnits.format(copy.listed().sizeBytes()),
+                session.time(copy.listed().createdMillis()),
+                copy.name()));
   }
 
   private static void free(Session session) {

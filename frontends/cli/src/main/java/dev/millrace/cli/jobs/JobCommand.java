@@ -5,6 +5,7 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.KeptOutputText;
 import dev.millrace.cli.show.Printable;
@@ -23,17 +24,12 @@ import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
 import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.model.task.RunningTask;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// The `job` command, which shows one job. A job splits its input into *pieces*, and runs one task
 /// for each. An *attempt* is one execution of a task on a worker.
 public final class JobCommand implements Command {
-
-  private static final Duration POLL = Duration.ofMillis(500);
 
   @Override
   public void define(Syntax syntax) {
@@ -47,20 +43,17 @@ public final class JobCommand implements Command {
   public void run(Arguments arguments, Session session) {
     JobId id = JobText.parse(arguments.word(0));
     Jobs jobs = session.jobs();
-    JobProgress progress = jobs.progress(id);
-    while (arguments.flag("--wait") && !progress.job().state().ended()) {
-      session.stop().check();
-      progress = jobs.await(id, progress.revision(), POLL);
-    }
+    JobProgress now = jobs.progress(id);
+    JobProgress progress =
+        arguments.flag("--wait") ? jobs.awaitEnd(now, session.stop()::check) : now;
     Optional<JobHistory> history =
         arguments.flag("--pieces")
             ? Optional.of(JobHistory.whole(fromAttempt -> jobs.pieces(id, fromAttempt)))
             : Optional.empty();
     if (session.json()) {
-      Map<String, @Nullable Object> fields =
-          JsonViews.job(progress, jobs.explain(id, Integer.MAX_VALUE).inputs());
-      history.ifPresent(whole -> fields.putAll(WorkJsonViews.history(whole)));
-      fields.putAll(WorkJsonViews.resources(jobs.usage(id), running(progress, session)));
+      JsonFields fields = JsonViews.job(progress, jobs.explain(id, Integer.MAX_VALUE).inputs());
+      history.ifPresent(whole -> fields.withAll(WorkJsonViews.history(whole)));
+      fields.withAll(WorkJsonViews.resources(jobs.usage(id), running(progress, session)));
       session.printJson(fields);
     } else {
       printDetails(progress, jobs.explain(id, Explanation.SHOWN_INPUTS), session);

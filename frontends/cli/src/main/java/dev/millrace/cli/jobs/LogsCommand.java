@@ -6,6 +6,7 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Files;
 import dev.millrace.client.JobLogReader;
@@ -24,13 +25,11 @@ import dev.millrace.model.task.TaskLog;
 import dev.millrace.sync.StoredListing;
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Shows the standard error of a job's program, for each attempt.
 public final class LogsCommand implements Command {
@@ -62,12 +61,7 @@ public final class LogsCommand implements Command {
       session.jobs().progress(id).job().failure().ifPresent(session::printNotice);
       return;
     }
-    Stream<Attempt> attempts = attempts(id, task, session);
-    if (session.json()) {
-      session.printJson(attempts, LogsCommand::json);
-    } else {
-      attempts.forEach(attempt -> print(attempt, session));
-    }
+    session.list(attempts(id, task, session), LogsCommand::json, it -> print(it, session));
   }
 
   private static void follow(JobLogReader reader, Session session) {
@@ -129,13 +123,12 @@ public final class LogsCommand implements Command {
     attempt.log().text().lines().forEach(line -> session.line("  " + Printable.of(line)));
   }
 
-  private static Map<String, @Nullable Object> json(Attempt attempt) {
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("task", attempt.name().task().toString());
-    fields.put("attempt", attempt.name().tried());
-    fields.put("log", attempt.log().text());
-    fields.put("input", attempt.log().input());
-    fields.put("running", attempt.running());
-    return fields;
+  private static JsonFields json(Attempt attempt) {
+    return new JsonFields()
+        .with("task", attempt.name().task().toString())
+        .with("attempt", attempt.name().tried())
+        .with("log", attempt.log().text())
+        .with("input", attempt.log().input())
+        .with("running", attempt.running());
   }
 }

@@ -1,7 +1,5 @@
 package dev.millrace.cli.jobs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.ObjectName;
@@ -12,7 +10,6 @@ import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.command.ValueParser;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.api.JobJson;
-import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.operation.RuleOperations;
 import dev.millrace.client.operation.RuleOperations.RuleDefinition;
 import dev.millrace.client.operation.RuleOperations.RuleOptions;
@@ -127,7 +124,7 @@ final class RuleArguments {
     }
     Optional<String> keptJob =
         keepsProgram ? existing.flatMap(RuleDefinition::job) : Optional.empty();
-    Optional<JobRequest> existingJob = keptJob.map(RuleArguments::parseJob);
+    Optional<JobRequest> existingJob = keptJob.map(JobJson::request);
     boolean isQuery =
         existingJob
             .map(job -> job.program().isQuery())
@@ -189,11 +186,7 @@ final class RuleArguments {
       Arguments arguments, Optional<RuleDefinition> existing) {
     return arguments.flag(RESET_OPTIONS)
         ? Optional.empty()
-        : existing.flatMap(RuleDefinition::job).map(RuleArguments::parseJob);
-  }
-
-  private static JobRequest parseJob(String json) {
-    return JobJson.request(JsonObject.parse(json.getBytes(UTF_8)));
+        : existing.flatMap(RuleDefinition::job).map(JobJson::request);
   }
 
   private static String name(BucketName bucket, String path) {

@@ -1,11 +1,8 @@
 package dev.millrace.cli.jobs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.ShellWords;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.api.JobJson;
-import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.operation.RuleOperations.RuleDefinition;
 import dev.millrace.model.CommandLineOptions;
 import dev.millrace.model.Program;
@@ -26,9 +23,7 @@ record RuleProgramOptions(List<String> words) {
   /// Reads a rule's options. A rule that runs `analyse` has a template instead, and so has none.
   static RuleProgramOptions of(RuleDefinition rule) {
     return new RuleProgramOptions(
-        rule.job()
-            .map(json -> wordsOf(JobJson.request(JsonObject.parse(json.getBytes(UTF_8)))))
-            .orElse(List.of()));
+        rule.job().map(json -> wordsOf(JobJson.request(json))).orElse(List.of()));
   }
 
   /// Returns the options that `edited` no longer sets. An option that only has a new value doesn't

@@ -7,6 +7,7 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
 import dev.millrace.client.operation.Operation;
@@ -290,11 +291,12 @@ public final class RulesCommand implements Command {
     Optional<RuleOrphans> orphans = orphans(name, session);
     if (session.json()) {
       // Print one flat object, with the rule's status at the top level instead of under `rule`.
-      Map<String, Object> fields = RecordJson.fields(details.rule());
-      fields.putAll(RecordJson.fields(details));
-      fields.remove("rule");
-      orphans.ifPresent(it -> fields.put("orphans", RecordJson.fields(it)));
-      session.printJson(fields);
+      var rest = RecordJson.fields(details);
+      rest.remove("rule");
+      session.printJson(
+          JsonFields.of(details.rule())
+              .withAll(rest)
+              .withOptional("orphans", orphans.map(RecordJson::fields)));
       return;
     }
     print(List.of(details.rule()), session);

@@ -1,6 +1,7 @@
 package dev.millrace.cli.jobs;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.Arguments;
@@ -12,6 +13,7 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.help.PageText;
 import dev.millrace.cli.help.ProgramPage;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Jobs.Orphans;
@@ -31,9 +33,7 @@ import dev.millrace.model.TaskLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -214,14 +214,12 @@ public final class RunCommand implements Command {
     }
     session.printJson(
         programs.stream(),
-        program -> {
-          Map<String, Object> fields = new LinkedHashMap<>();
-          fields.put("name", program.name());
-          fields.put("usage", program.usage());
-          fields.put("description", program.description());
-          fields.put("example", program.example());
-          return fields;
-        });
+        program ->
+            new JsonFields()
+                .with("name", program.name())
+                .with("usage", program.usage())
+                .with("description", program.description())
+                .with("example", program.example()));
   }
 
   /// The parsed arguments of `run`, apart from the program itself.
@@ -436,7 +434,8 @@ public final class RunCommand implements Command {
           || (from.bucket().equals(to.bucket())
               && (from.folder() || KeyPattern.isIn(from.path()))
               && KeySelection.matching(from.path(), Reach.OBJECT, filter).selects(to.path())
-              && exists(to, session));
+              && Failures.emptyOnFailure(() -> session.files().stat(to.ref(Optional.empty())))
+                  .isPresent());
     }
     Path from = session.path(input);
     Path to = session.path(output);
@@ -444,15 +443,6 @@ public final class RunCommand implements Command {
       return SpecialFiles.isFile(to) && SpecialFiles.isFile(from) && Files.isSameFile(from, to);
     } catch (IOException e) {
       return from.normalize().equals(to.normalize());
-    }
-  }
-
-  private static boolean exists(ObjectName name, Session session) {
-    try {
-      session.files().stat(name.ref(Optional.empty()));
-      return true;
-    } catch (MillraceException e) {
-      return false;
     }
   }
 }

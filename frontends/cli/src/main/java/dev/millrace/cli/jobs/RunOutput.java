@@ -15,7 +15,6 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 
 /// The destination of a job's result, as given with `-o`: standard output, a local file, or a file
@@ -114,7 +113,6 @@ interface RunOutput extends AutoCloseable {
 
   /// An object, or a folder of objects, that the job itself publishes.
   record Published(ObjectName name) implements RunOutput {
-    private static final Duration POLL = Duration.ofSeconds(5);
 
     @Override
     public Optional<ObjectName> storeDestination() {
@@ -128,10 +126,7 @@ interface RunOutput extends AutoCloseable {
 
     /// Returns when the job has succeeded. Throws the job's failure.
     static void await(Jobs jobs, JobId id) {
-      JobProgress progress = jobs.progress(id);
-      while (!progress.job().state().ended()) {
-        progress = jobs.await(id, progress.revision(), POLL);
-      }
+      JobProgress progress = jobs.awaitEnd(jobs.progress(id), () -> {});
       if (progress.job().state() != JobState.SUCCEEDED) {
         throw JobText.withLog(JobText.failure(progress.job()), progress.job());
       }

@@ -14,9 +14,7 @@ import dev.millrace.model.JobProgress;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// Submits the job for a command such as `millrace run` or `millrace sql`, waits for it, and
 /// delivers its result. With `--each` (one output per input), a request that is too large is
@@ -108,9 +106,9 @@ final class RunSubmission {
               .formatted(batches.size() - succeeded.size(), batches.size()));
     }
     if (json) {
-      Map<String, @Nullable Object> fields = JsonViews.job(succeeded.removeLast());
-      fields.put("earlierJobs", succeeded.stream().map(JsonViews::job).toList());
-      session.printJson(fields);
+      session.printJson(
+          JsonViews.job(succeeded.removeLast())
+              .with("earlierJobs", succeeded.stream().map(JsonViews::job).toList()));
     }
   }
 

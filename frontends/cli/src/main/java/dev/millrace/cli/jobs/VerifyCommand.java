@@ -12,6 +12,7 @@ import dev.millrace.cli.command.ExitStatus;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.Terminal;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Explanation;
@@ -29,18 +30,14 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Provenance;
 import dev.millrace.sync.StoredListing;
 import java.security.MessageDigest;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// `millrace verify`: reruns the job that produced a stored result, over the same input versions,
 /// and compares the two results by SHA-256. If the result consists of several files, only the named
 /// file is compared. The rerun writes to a temporary key, which is deleted afterwards. A
 /// `JobResultFile` is the stored result together with the job that produced it.
 public final class VerifyCommand implements Command {
-  private static final Duration POLL = Duration.ofMillis(500);
 
   @Override
   public void define(Syntax syntax) {
@@ -89,15 +86,16 @@ public final class VerifyCommand implements Command {
             && rerun.provenance().isPresent()
             && !recorded.get().program().equals(rerun.provenance().get().program());
     String name = resultFile.version().bucket() + "/" + resultFile.version().key();
-    Map<String, @Nullable Object> fields = JsonViews.ref(resultFile.version().ref());
-    fields.put("equal", equal);
-    fields.put("sha256", storedSha256);
-    fields.put("sha256Again", rerunSha256.orElse(null));
-    fields.put("job", resultFile.job().toString());
-    fields.put("jobAgain", rerun.id().toString());
-    fields.put("programChanged", programChanged);
+    JsonFields fields =
+        JsonViews.ref(resultFile.version().ref())
+            .with("equal", equal)
+            .with("sha256", storedSha256)
+            .with("sha256Again", rerunSha256)
+            .with("job", resultFile.job().toString())
+            .with("jobAgain", rerun.id().toString())
+            .with("programChanged", programChanged);
     if (replace) {
-      fields.put("replaced", replaced);
+      fields.with("replaced", replaced);
     }
     session.printResult(
         fields,
@@ -198,16 +196,18 @@ public final class VerifyCommand implements Command {
     }
     RunNotices.printNewNotes(started, List.of(), session);
     JobId id = started.job().id();
-    JobProgress progress = started;
+    JobProgress progress;
     try (Terminal.Registration _ = JobWatch.cancelOnInterrupt(id, session);
         JobWatch _ =
             new JobWatch(id, session.progress("verify", /* forceShow= */ false), session)) {
-      while (!progress.job().state().ended()) {
-        if (session.stop().requested()) {
-          jobs.cancel(id);
-        }
-        progress = jobs.await(id, progress.revision(), POLL);
-      }
+      progress =
+          jobs.awaitEnd(
+              started,
+              () -> {
+                if (session.stop().requested()) {
+                  jobs.cancel(id);
+                }
+              });
     }
     if (progress.job().state() != JobState.SUCCEEDED) {
       throw JobText.failure(progress.job());

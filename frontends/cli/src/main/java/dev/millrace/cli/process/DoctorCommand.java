@@ -7,6 +7,7 @@ import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ExitStatus;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
@@ -47,13 +48,13 @@ public final class DoctorCommand implements Command {
       session.status(ExitStatus.FAILED);
     }
     if (session.json()) {
-      Map<String, Object> fields = new LinkedHashMap<>();
-      fields.put("complete", checkup.complete());
-      fields.put("level", checkup.level().label());
-      fields.put("policy", policy.text());
-      fields.put("refusedByPolicy", policy.refuses());
-      fields.put("sandbox", checkup.sandbox().stream().map(JsonViews::finding).toList());
-      session.printJson(fields);
+      session.printJson(
+          new JsonFields()
+              .with("complete", checkup.complete())
+              .with("level", checkup.level().label())
+              .with("policy", policy.text())
+              .with("refusedByPolicy", policy.refuses())
+              .with("sandbox", checkup.sandbox().stream().map(JsonViews::finding).toList()));
       return;
     }
     Table table = new Table("PROPERTY", "HOLDS", "WHAT WAS TRIED");

@@ -1,6 +1,5 @@
 package dev.millrace.cli.process;
 
-import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
@@ -9,10 +8,11 @@ import dev.millrace.cli.command.Supervision.LocalNode;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.command.ValueParser;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Table;
 import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.Operation;
 import dev.millrace.model.cluster.Role;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,25 +95,19 @@ public final class LocalCommand implements Command {
   /// Returns the link for creating the first administrator, if one is needed. The nodes print it
   /// too, but only to their logs.
   private static Optional<String> firstRunLink(LocalNode node, Session session) {
-    try {
-      return session
-          .call(AccountOperations.SETUP_CODE)
-          .code()
-          .map(code ->
-              "create the first administrator at " + node.api() + "/first-run?code=" + code);
-    } catch (MillraceException _) {
-      return Optional.empty();
-    }
+    return session
+        .tryCall(AccountOperations.SETUP_CODE, Operation.NONE)
+        .flatMap(it -> it.code())
+        .map(code -> "create the first administrator at " + node.api() + "/first-run?code=" + code);
   }
 
-  private static Map<String, Object> jsonFields(LocalNode node) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("id", node.member().id().toString());
-    fields.put("pid", node.pid());
-    fields.put("machine", node.member().machine());
-    fields.put("roles", Role.names(node.member().roles()));
-    fields.put("api", node.api().toString());
-    fields.put("home", node.home().toString());
-    return fields;
+  private static JsonFields jsonFields(LocalNode node) {
+    return new JsonFields()
+        .with("id", node.member().id().toString())
+        .with("pid", node.pid())
+        .with("machine", node.member().machine())
+        .with("roles", Role.names(node.member().roles()))
+        .with("api", node.api().toString())
+        .with("home", node.home().toString());
   }
 }

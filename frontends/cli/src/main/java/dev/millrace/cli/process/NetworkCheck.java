@@ -5,6 +5,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.ExitStatus;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.process.NetworkReport.Measured;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.cli.show.Table;
@@ -13,7 +14,6 @@ import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -90,11 +90,11 @@ final class NetworkCheck {
 
   private void show(List<String> findings) {
     if (session.json()) {
-      Map<String, Object> fields = new LinkedHashMap<>();
-      fields.put("lines", measurements.stream().map(NetworkCheck::fields).toList());
-      fields.put("findings", findings);
-      fields.put("unmeasured", unmeasured);
-      session.printJson(fields);
+      session.printJson(
+          new JsonFields()
+              .with("lines", measurements.stream().map(NetworkCheck::fields).toList())
+              .with("findings", findings)
+              .with("unmeasured", unmeasured));
       return;
     }
     Table table = new Table("FROM", "TO", ">RATE", ">ROUND TRIP");
@@ -110,12 +110,11 @@ final class NetworkCheck {
     unmeasured.forEach(text -> session.line("not measured: " + Printable.of(text)));
   }
 
-  private static Map<String, Object> fields(Measured line) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("from", line.from().machine());
-    fields.put("to", line.to().machine());
-    fields.put("bytes_per_second", line.rate());
-    fields.put("round_trip_micros", line.result().roundTripMicros());
-    return fields;
+  private static JsonFields fields(Measured line) {
+    return new JsonFields()
+        .with("from", line.from().machine())
+        .with("to", line.to().machine())
+        .with("bytes_per_second", line.rate())
+        .with("round_trip_micros", line.result().roundTripMicros());
   }
 }

@@ -16,17 +16,15 @@ import dev.millrace.cli.setup.FusermountProfile;
 import dev.millrace.cli.setup.NodeService;
 import dev.millrace.cli.setup.SystemTools;
 import dev.millrace.cli.setup.ThisMachine;
+import dev.millrace.cli.show.JsonFields;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Installs this machine's node as a systemd service. It first starts the node once outside
 /// systemd, so that the user sees the error if creating or joining a cluster fails. Every step is
@@ -228,12 +226,13 @@ public final class SetupCommand implements Command {
         lines.add(
             "Within an hour, run this on two more PCs. Keep it secret:\n\n  sudo millrace setup --join "
                 + text));
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("unit", NodeService.UNIT);
-    fields.put("user", service.user());
-    fields.put("home", service.home().toString());
-    fields.put("api", api.map(URI::toString).orElse(null));
-    fields.put("token", token.orElse(null));
+    JsonFields fields =
+        new JsonFields()
+            .with("unit", NodeService.UNIT)
+            .with("user", service.user())
+            .with("home", service.home().toString())
+            .with("api", api)
+            .with("token", token);
     session.printResult(fields, String.join("\n", lines));
   }
 

@@ -7,20 +7,18 @@ import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ExitStatus;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Supervision.HomeProcess;
+import dev.millrace.cli.show.JsonFields;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.login.Login;
 import dev.millrace.client.operation.HealthOperations.Protection;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// `millrace status` shows the processes that are running on a data directory (a *home*), and asks
 /// the node for the state of its cluster. The command fails if nothing runs there and no remote
@@ -120,14 +118,13 @@ public final class StatusCommand implements Command {
             Printable.count(status.nodes().size(), "node"));
   }
 
-  private static Map<String, @Nullable Object> toJson(HomeProcess process) {
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("command", process.command());
-    fields.put("pid", process.pid());
-    fields.put("api", process.api().map(URI::toString).orElse(null));
-    fields.put("s3", process.s3().map(URI::toString).orElse(null));
-    fields.put("unit", process.unit().orElse(null));
-    fields.put("log", process.log().toString());
-    return fields;
+  private static JsonFields toJson(HomeProcess process) {
+    return new JsonFields()
+        .with("command", process.command())
+        .with("pid", process.pid())
+        .with("api", process.api())
+        .with("s3", process.s3())
+        .with("unit", process.unit())
+        .with("log", process.log().toString());
   }
 }

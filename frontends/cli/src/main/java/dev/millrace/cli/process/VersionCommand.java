@@ -4,20 +4,18 @@ import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ProductVersion;
 import dev.millrace.cli.command.Session;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import dev.millrace.cli.show.JsonFields;
 
 /// Shows the program's version, and the commit that it was built from.
 public final class VersionCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     String version = ProductVersion.current();
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("version", version);
-    fields.put("java", Runtime.version().toString());
+    JsonFields fields =
+        new JsonFields().with("version", version).with("java", Runtime.version().toString());
     // The launcher script sets this property if it knows the build's commit.
     String commit = System.getProperty("millrace.commit");
-    fields.put("commit", commit);
+    fields.with("commit", commit);
     String origin = commit == null ? "" : ", commit " + commit;
     session.printResult(
         fields, "millrace " + version + " (Java " + Runtime.version() + origin + ")");

@@ -2,6 +2,7 @@ package dev.millrace.cli.show;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.RecordJson;
 import dev.millrace.local.LocalErrors;
 import java.io.OutputStream;
 import java.util.List;
@@ -36,10 +37,10 @@ public final class JsonOut implements AutoCloseable {
     }
   }
 
-  /// Writes one object.
-  public static void object(OutputStream sink, Map<String, ? extends @Nullable Object> fields) {
+  /// Writes one object, which is a [JsonFields], a map or a record.
+  public static void object(OutputStream sink, Object value) {
     try (JsonOut out = new JsonOut(sink, false)) {
-      out.write(fields);
+      out.writeObject(value);
     } catch (JacksonIOException e) {
       throw failed(e);
     }
@@ -50,19 +51,25 @@ public final class JsonOut implements AutoCloseable {
     return new JsonOut(sink, true);
   }
 
-  /// Writes the next element.
-  public synchronized void element(Map<String, ? extends @Nullable Object> fields) {
+  /// Writes the next element, which is a [JsonFields], a map or a record.
+  public synchronized void element(Object value) {
     try {
       generator.writeRaw('\n');
-      write(fields);
+      writeObject(value);
     } catch (JacksonIOException e) {
       throw failed(e);
     }
   }
 
+  /// A record is bound only at the top level, because names and ids are records too.
+  private void writeObject(Object value) {
+    write(value instanceof Record components ? RecordJson.fields(components) : value);
+  }
+
   private void write(@Nullable Object value) {
     switch (value) {
       case null -> generator.writeNull();
+      case JsonFields fields -> write(fields.values());
       case Map<?, ?> fields -> {
         generator.writeStartObject();
         for (Map.Entry<?, ?> field : fields.entrySet()) {

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Formats the provenance of a job's result (its program, job and inputs) as text or JSON.
 ///
@@ -78,49 +77,44 @@ public final class ProvenanceViews {
   }
 
   /// Returns a result and its provenance as JSON.
-  public static Map<String, @Nullable Object> toJson(
+  public static JsonFields toJson(
       ObjectInfo result, Explanation explanation, Optional<ImageInfo> image) {
-    Map<String, @Nullable Object> fields = JsonViews.version(result);
-    Map<String, @Nullable Object> provenance = toJson(explanation);
-    image.ifPresent(it -> provenance.put("image", JsonViews.image(it)));
-    fields.put("provenance", provenance);
+    JsonFields fields = JsonViews.version(result);
+    JsonFields provenance = toJson(explanation);
+    image.ifPresent(it -> provenance.with("image", JsonFields.of(it)));
+    fields.with("provenance", provenance);
     return fields;
   }
 
   /// Returns a result's provenance as JSON.
-  public static Map<String, @Nullable Object> toJson(Explanation explanation) {
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+  public static JsonFields toJson(Explanation explanation) {
+    JsonFields fields = new JsonFields();
     JobInfo computed = explanation.computed();
     Program program = computed.spec().program();
     Optional<Provenance> provenance = computed.provenance();
-    fields.put("job", explanation.job().id().toString());
-    fields.put("program", program.displayName());
-    fields.put(
-        "programDigest", provenance.map(recorded -> recorded.program().toString()).orElse(null));
-    fields.put("arguments", arguments(program));
-    fields.put("inputCount", explanation.inputCount());
-    fields.put("inputs", explanation.inputs().stream().map(ProvenanceViews::input).toList());
-    fields.put("nodes", provenance.map(Provenance::nodes).orElse(List.of()));
-    fields.put("created", JsonViews.time(computed.createdMillis()));
-    fields.put(
+    fields.with("job", explanation.job().id().toString());
+    fields.with("program", program.displayName());
+    fields.with("programDigest", provenance.map(recorded -> recorded.program().toString()));
+    fields.with("arguments", arguments(program));
+    fields.with("inputCount", explanation.inputCount());
+    fields.with("inputs", explanation.inputs().stream().map(ProvenanceViews::input).toList());
+    fields.with("nodes", provenance.map(Provenance::nodes).orElse(List.of()));
+    fields.with("created", JsonViews.time(computed.createdMillis()));
+    fields.with(
         "ended", computed.endedMillis() == 0 ? null : JsonViews.time(computed.endedMillis()));
-    fields.put("computedBy", computed.id().toString());
-    fields.put(
+    fields.with("computedBy", computed.id().toString());
+    fields.with(
         "ancestors", explanation.ancestors().stream().map(ProvenanceViews::ancestor).toList());
     return fields;
   }
 
-  private static Map<String, @Nullable Object> input(Explanation.Input input) {
-    Map<String, @Nullable Object> fields = JsonViews.ref(input.ref());
-    fields.put("label", input.label());
-    fields.put("sizeBytes", input.sizeBytes().orElse(null));
-    return fields;
+  private static JsonFields input(Explanation.Input input) {
+    return JsonViews.ref(input.ref())
+        .with("label", input.label())
+        .with("sizeBytes", input.sizeBytes());
   }
 
-  private static Map<String, @Nullable Object> ancestor(Explanation.Ancestor ancestor) {
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("job", ancestor.job().toString());
-    fields.put("whole", ancestor.whole());
-    return fields;
+  private static JsonFields ancestor(Explanation.Ancestor ancestor) {
+    return new JsonFields().with("job", ancestor.job().toString()).with("whole", ancestor.whole());
   }
 }

@@ -63,6 +63,11 @@ public final class ResultProvenance {
 
   private static Explanation withInputs(Explanation explanation, List<Explanation.Input> inputs) {
     return new Explanation(
-        explanation.job(), explanation.computed(), inputs.size(), inputs, explanation.ancestors());
+        explanation.job(),
+        explanation.computed(),
+        inputs.size(),
+        inputs,
+        explanation.ancestors(),
+        /* inputFolder= */ Optional.empty());
   }
 }

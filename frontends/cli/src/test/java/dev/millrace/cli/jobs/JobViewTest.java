@@ -8,6 +8,7 @@ import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.MemoryMillrace;
 import dev.millrace.cli.Shell;
+import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.cli.show.WorkJsonViews;
 import dev.millrace.model.JobId;
@@ -27,10 +28,10 @@ import dev.millrace.model.task.TaskAttempt.Cause;
 import dev.millrace.model.task.TaskAttempt.Outcome;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -179,10 +180,13 @@ final class JobViewTest {
     BalancerStatus status =
         new BalancerStatus(
             Optional.empty(), Optional.of(new BalancerStatus.Post(FAR, 42, 7, 0)), 0, 0);
-    assertThat(WorkJsonViews.balancers(status).get("auxiliary"))
-        .isEqualTo(
-            Map.of(
-                "node", FAR.toString(), "pid", 42L, "epoch", 7L, "since", "1970-01-01T00:00:00Z"));
+    var out = new ByteArrayOutputStream();
+    JsonOut.object(out, WorkJsonViews.balancers(status));
+    assertThat(out.toString(StandardCharsets.UTF_8))
+        .contains("\"primary\":null")
+        .contains(
+            "\"auxiliary\":{\"node\":\"%s\",\"pid\":42,\"epoch\":7,\"since\":\"1970-01-01T00:00:00Z\"}"
+                .formatted(FAR));
   }
 
   @Test

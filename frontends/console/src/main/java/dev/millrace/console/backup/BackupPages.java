@@ -114,7 +114,9 @@ public final class BackupPages {
         request -> {
           var _ =
               request.call(
-                  BackupOperations.RESUME, new ResumeStore(request.form().checked("access")));
+                  BackupOperations.RESUME,
+                  new ResumeStore(
+                      request.form().checked("access"), /* dryRun= */ Optional.empty()));
           request.done("Confirmed the restore. The store is no longer paused.", PATH);
         });
   }
@@ -177,7 +179,11 @@ public final class BackupPages {
         request.call(
             BackupOperations.ADD_TARGET,
             new AddTarget(
-                form.required("target").strip(), variables, form.optional("recoveryKey")));
+                form.required("target").strip(),
+                variables,
+                form.optional("recoveryKey"),
+                /* disk= */ Optional.empty(),
+                /* keepFiles= */ Optional.empty()));
     // An empty target gets a new recovery key, which is shown only this once. A target that already
     // has backups keeps its key.
     if (added.recoveryKey().isPresent()) {

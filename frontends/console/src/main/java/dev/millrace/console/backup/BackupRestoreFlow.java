@@ -91,7 +91,9 @@ public final class BackupRestoreFlow {
             otherFolder().orElse(place.folder()),
             request.form().checked("versions"),
             /* replace= */ false,
-            /* dryRun= */ true);
+            /* dryRun= */ true,
+            /* choices= */ Optional.empty(),
+            /* cutoff= */ Optional.empty());
     showOrStart(
         start(
                 place.target(),

@@ -1,9 +1,6 @@
 package dev.millrace.console.jobs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.client.api.JobJson;
-import dev.millrace.client.api.JsonObject;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.ObjectRef;
@@ -44,7 +41,7 @@ public record JobSettings(Program program, JobOptions options) {
 
   /// Parses the job in a rule's definition.
   static JobSettings ofRule(String json) {
-    var job = JobJson.request(JsonObject.parse(json.getBytes(UTF_8)));
+    var job = JobJson.request(json);
     return new JobSettings(job.program(), job.options());
   }
 

@@ -78,11 +78,11 @@ class DataSafetyStatusTest {
                         List.of(),
                         List.of()))
                 .detail();
-    assertThat(detail.apply(new LastBackup(time, Optional.empty(), true)))
+    assertThat(detail.apply(new LastBackup(time, Optional.empty(), true, Optional.empty())))
         .contains("the files will be lost", "same disk");
-    assertThat(detail.apply(new LastBackup(time, Optional.empty(), false)))
+    assertThat(detail.apply(new LastBackup(time, Optional.empty(), false, Optional.empty())))
         .contains("only if the backup is on another disk");
-    assertThat(detail.apply(new LastBackup(time, time, false)))
+    assertThat(detail.apply(new LastBackup(time, time, false, Optional.empty())))
         .contains("restore the files from the last backup")
         .doesNotContain("the files will be lost");
     assertThat(of(health, List.of(), Optional.empty()).detail())
@@ -95,7 +95,7 @@ class DataSafetyStatusTest {
         new StoreState(
             health,
             singleCopy,
-            new LastBackup(Optional.empty(), Optional.empty(), false),
+            new LastBackup(Optional.empty(), Optional.empty(), false, Optional.empty()),
             cluster,
             cluster.map(ClusterStatus::report),
             List.of(),

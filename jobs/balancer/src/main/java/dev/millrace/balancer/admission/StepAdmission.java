@@ -4,6 +4,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.Jobs.Orphans;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
@@ -99,7 +100,8 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
             Optional.of(Overwrite.of(Overwrite.Mode.UNCHANGED))),
         JobRequest.Reuse.APART,
         List.of(),
-        request.owner());
+        request.owner(),
+        Orphans.KEEP);
   }
 
   /// Returns the job's output key, which is only informational. It is the bind's key, or the job id

@@ -6,6 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.Jobs.Orphans;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
@@ -139,6 +140,7 @@ public final class ProvenanceLookup {
         spec.options().with(VolunteerUse.NONE),
         JobRequest.Reuse.APART,
         /* prefixes= */ List.of(),
-        spec.owner());
+        spec.owner(),
+        Orphans.KEEP);
   }
 }

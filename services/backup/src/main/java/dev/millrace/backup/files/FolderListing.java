@@ -79,11 +79,13 @@ public final class FolderListing {
         .folder()
         .map(FileSelection::parseScope)
         .ifPresentOrElse(listing::addFolder, listing::addBuckets);
+    List<SnapshotEntry> page = listing.entries.stream().limit(PAGE_ENTRIES).toList();
     return new SnapshotFolder(
         files.snapshot().summary(request.target()),
-        listing.entries.stream().limit(PAGE_ENTRIES).toList(),
+        page,
         !listing.isFull(),
-        listing.failures.stream().distinct().toList());
+        listing.failures.stream().distinct().toList(),
+        listing.isFull() ? Optional.of(page.getLast().name()) : Optional.empty());
   }
 
   /// Whether there is one entry more than fits on the page, which shows that another page follows.
@@ -143,7 +145,11 @@ public final class FolderListing {
   }
 
   static SnapshotEntry folder(String name) {
-    return new SnapshotEntry(name, Optional.empty(), Optional.empty());
+    return new SnapshotEntry(
+        name,
+        /* sizeBytes= */ Optional.empty(),
+        /* createdMillis= */ Optional.empty(),
+        /* symbolicLink= */ Optional.empty());
   }
 
   static SnapshotEntry file(String name, StoredVersion file) {

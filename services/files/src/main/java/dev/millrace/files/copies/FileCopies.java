@@ -57,7 +57,12 @@ public final class FileCopies {
           Optional<ClusterStatus> status = admin.get().cluster().status();
           // A standalone machine has no cluster status. It has one copy, and needs only one.
           if (status.isEmpty()) {
-            return new Copies(/* copies= */ 1, /* wanted= */ 1, /* holders= */ List.of());
+            return new Copies(
+                /* copies= */ 1,
+                /* wanted= */ 1,
+                /* holders= */ List.of(),
+                /* needed= */ 1,
+                /* popularity= */ Optional.empty());
           }
           return count(
                   catalog.query(new CatalogQuery.LocateVersion(version)).volumes(),
@@ -115,7 +120,8 @@ public final class FileCopies {
                             .count(),
                     volume.policy().members(),
                     holders,
-                    volume.policy().needed()))
+                    volume.policy().needed(),
+                    /* popularity= */ Optional.empty()))
             .min(Comparator.comparingInt(it -> it.copies() - it.needed()));
     // Report whichever form survives fewer failures, and the shards in a tie. For example, 6 shards
     // of which 4 are needed survive 6 - 4 = 2 failures, and 3 copies survive 3 - 1 = 2. The test
@@ -129,7 +135,8 @@ public final class FileCopies {
         volumes.isEmpty()
             ? masters.size()
             : policy.target((int) status.domains()) - policy.needed() + 1;
-    return new Copies((int) copies, targetCopies, holders);
+    return new Copies(
+        (int) copies, targetCopies, holders, /* needed= */ 1, /* popularity= */ Optional.empty());
   }
 
   /// Describes how often a version was requested through share links, and how much of it each

@@ -372,7 +372,8 @@ public final class Moves {
             request.merge(),
             /* onConflict= */ Optional.empty(),
             /* leaveRights= */ false,
-            /* joinHistories= */ true);
+            /* joinHistories= */ true,
+            /* cutoff= */ Optional.empty());
     // If the source doesn't exist, report that nothing was moved.
     return Failures.emptyOn(ErrorCode.NO_SUCH_KEY, () -> moved(start(caller, one), 0))
         .orElse(new Moved(0, 0, 0, Optional.empty()));

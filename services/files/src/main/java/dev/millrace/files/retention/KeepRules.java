@@ -136,7 +136,9 @@ public final class KeepRules {
       return new Why(
           /* keptUntilMillis= */ Optional.empty(),
           /* requests= */ 0,
-          "it is kept until it is removed");
+          "it is kept until it is removed",
+          /* lifecycle= */ Optional.empty(),
+          /* lock= */ Optional.empty());
     }
     Why why = explain(version);
     // This query throws if the version no longer exists. The background task that expires versions

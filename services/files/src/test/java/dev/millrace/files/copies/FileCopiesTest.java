@@ -100,7 +100,8 @@ final class FileCopiesTest extends AbstractFilesStoreTest {
     var request = new FileOperations.OfFile(LAB, file.key());
     assertFails(
         ACCESS_DENIED, () -> user("writer", "lab/ write").call(FileOperations.COPIES, request));
-    assertThat(store.call(FileOperations.COPIES, request)).isEqualTo(new Copies(1, 1, List.of()));
+    assertThat(store.call(FileOperations.COPIES, request))
+        .isEqualTo(new Copies(1, 1, List.of(), 1, Optional.empty()));
     assertThat(
             store
                 .call(FileOperations.LOST, new FileOperations.Versions(List.of(file.ref())))

@@ -139,7 +139,14 @@ final class MovesTest {
         () -> move(store, new Request(underLiveFile, true, Optional.of(OnConflict.SKIP), false)));
 
     move(
-        store, new Request(List.of(rename("new/", "bed8/")), false, Optional.empty(), false, true));
+        store,
+        new Request(
+            List.of(rename("new/", "bed8/")),
+            false,
+            Optional.empty(),
+            false,
+            true,
+            Optional.empty()));
     assertThat(versions("bed8/x")).hasSize(3);
   }
 

@@ -172,7 +172,9 @@ final class KeepRulesTest extends AbstractFilesStoreTest {
             new Why(
                 Optional.of(log.createdMillis() + 7 * DAY),
                 0,
-                "the inputs, logs and pieces of jobs are kept for 7 days"));
+                "the inputs, logs and pieces of jobs are kept for 7 days",
+                Optional.empty(),
+                Optional.empty()));
     assertThat(why(put(".results/a")).reason()).isEqualTo(BY_REQUESTS);
     assertThat(why(put(".programs/" + ProgramFiles.ENVIRONMENTS + "a")).reason())
         .isEqualTo("it is kept until it is removed");

@@ -111,7 +111,7 @@ final class ResumableUploadsTest {
   }
 
   private static NewUpload request(BucketName bucket, ObjectKey key, long length) {
-    return new NewUpload(bucket, key, length, Optional.empty(), "note");
+    return new NewUpload(bucket, key, length, Optional.empty(), "note", Optional.empty());
   }
 
   private void create(int length) {

@@ -201,7 +201,8 @@ final class UnfinishedUploadsTest extends AbstractFilesStoreTest {
                     new ObjectKey("a"),
                     Uploads.MAX_BYTES,
                     Optional.empty(),
-                    "x".repeat(chars)));
+                    "x".repeat(chars),
+                    Optional.empty()));
     assertThat(withMetadata.apply(Uploads.METADATA_CHARS).finished()).isFalse();
     assertFails(TOO_LARGE, () -> withMetadata.apply(Uploads.METADATA_CHARS + 1));
     store.call(
@@ -216,7 +217,12 @@ final class UnfinishedUploadsTest extends AbstractFilesStoreTest {
                 .uploads()
                 .create(
                     new NewUpload(
-                        BucketName.RESULTS, new ObjectKey("a"), 1, Optional.empty(), "")));
+                        BucketName.RESULTS,
+                        new ObjectKey("a"),
+                        1,
+                        Optional.empty(),
+                        "",
+                        Optional.empty())));
   }
 
   @Test

@@ -110,7 +110,8 @@ public final class BackupHealth {
     return new HealthOperations.LastBackup(
         lastGoodMillis.stream().max(Long::compare),
         offStoreDiskMillis.stream().max(Long::compare),
-        allOnStoreDisk && !lastGoodMillis.isEmpty());
+        allOnStoreDisk && !lastGoodMillis.isEmpty(),
+        /* protection= */ Optional.empty());
   }
 
   private Stream<Problem> sharedDiskProblems() {

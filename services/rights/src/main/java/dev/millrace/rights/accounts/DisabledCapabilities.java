@@ -168,7 +168,8 @@ public final class DisabledCapabilities implements DestroyCheck {
   private AccessOperations.Withheld view(Optional<String> user) {
     Set<Capability> fromAll = read(ALL).capabilities();
     if (user.isEmpty()) {
-      return new AccessOperations.Withheld(fromAll, Set.of());
+      return new AccessOperations.Withheld(
+          fromAll, Set.of(), /* ownBucketsOnly= */ Optional.empty());
     }
     Account account = accountLookup.account(user.get()).value();
     Stored own = read(account.id());

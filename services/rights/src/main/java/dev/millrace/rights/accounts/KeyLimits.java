@@ -53,7 +53,8 @@ record KeyLimits(Catalog catalog) {
         account.address(),
         account.credential(),
         limit,
-        policy);
+        policy,
+        /* confidential= */ false);
   }
 
   /// Returns the intersection of an account's grants with a limit. An administrator has access to

@@ -160,6 +160,6 @@ final class SignInProbe {
   }
 
   private void addFinding(boolean ok, String text) {
-    findings.add(new SignInFinding(ok, text));
+    findings.add(new SignInFinding(ok, text, /* warning= */ Optional.empty()));
   }
 }

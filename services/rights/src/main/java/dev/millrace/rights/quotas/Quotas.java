@@ -91,7 +91,7 @@ public final class Quotas {
   /// quotas. Both lists are empty while the files of an earlier release are still being counted.
   private BucketUsages list(Caller caller) {
     if (!records.isCountComplete()) {
-      return new BucketUsages(List.of(), List.of());
+      return new BucketUsages(List.of(), List.of(), List.of());
     }
     Map<QuotaScope, StorageUse> uses = stored.uses();
     Map<QuotaScope, Quota> quotas = stored.quotas();

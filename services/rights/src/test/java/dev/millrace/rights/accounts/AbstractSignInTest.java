@@ -59,7 +59,9 @@ abstract class AbstractSignInTest {
   /// What a test of these values finds wrong.
   final String wrong(String... pairs) {
     return store
-        .call(SignInAdminOperations.TEST, new TestSignIn(values(pairs), Optional.empty()))
+        .call(
+            SignInAdminOperations.TEST,
+            new TestSignIn(values(pairs), Optional.empty(), Optional.empty()))
         .findings()
         .stream()
         .filter(it -> !it.ok())

@@ -416,7 +416,8 @@ final class LdapSignInTest extends AbstractSignInTest {
             store
                 .call(
                     SignInAdminOperations.TEST,
-                    new TestSignIn(values("ldap.users", "ward"), Optional.of(name)))
+                    new TestSignIn(
+                        values("ldap.users", "ward"), Optional.of(name), Optional.empty()))
                 .findings()
                 .stream()
                 .map(it -> it.ok() + " " + it.text())

@@ -164,7 +164,10 @@ final class OpenIdProfilesTest extends AbstractSignInTest {
   void theSettingsTestListsAdministratorGroupsToo() throws IOException {
     start(OpenIdProfile.KEYCLOAK);
     set("oidc.users", "ward", "oidc.administrators", "it");
-    var report = store.call(SignInAdminOperations.TEST, new TestSignIn(values(), Optional.empty()));
+    var report =
+        store.call(
+            SignInAdminOperations.TEST,
+            new TestSignIn(values(), Optional.empty(), Optional.empty()));
     assertThat(report.findings())
         .extracting(SignInFinding::text)
         .contains("members of ward; it may sign in");

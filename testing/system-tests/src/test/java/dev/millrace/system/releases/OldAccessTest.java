@@ -144,7 +144,7 @@ final class OldAccessTest {
           .containsOnlyKeys("moved.csv");
       node.call(
           TrashOperations.PURGE,
-          new TrashOperations.Purge(new KeyScope(writer, ""), Optional.empty()));
+          new TrashOperations.Purge(new KeyScope(writer, ""), Optional.empty(), Optional.empty()));
       assertThat(erase(node, new KeyScope(writer, "moved.csv")))
           .contains("analysis writer/results/bed/", "version writer/results/report.json");
       assertThat(node.files().list(ListRequest.all(writer, "results/")).entries()).isEmpty();

@@ -44,7 +44,7 @@ final class OldBackupsTest {
       assertThat(OldHomesTest.versions(node, work)).isEqualTo(old.versions());
       assertThat(node.call(SandboxOperations.GET_POLICY, Operation.NONE).minimum())
           .isEqualTo(old.minimumSandbox());
-      node.call(BackupOperations.RESUME, new BackupOperations.ResumeStore(true));
+      node.call(BackupOperations.RESUME, new BackupOperations.ResumeStore(true, Optional.empty()));
       var signIn = new AccountOperations.SignIn("writer", old.fact("password"), Optional.empty());
       assertThat(node.call(AccountOperations.SIGN_IN, signIn).credential().user())
           .isEqualTo("writer");

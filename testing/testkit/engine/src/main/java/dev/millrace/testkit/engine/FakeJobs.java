@@ -167,7 +167,8 @@ public final class FakeJobs implements PrimaryJobs {
             .limit(mostInputs)
             .map(it -> new Explanation.Input(it, it.key().value(), Optional.of(1L)))
             .toList(),
-        List.of());
+        List.of(),
+        /* inputFolder= */ Optional.empty());
   }
 
   @Override
