@@ -1,5 +1,7 @@
 package dev.millrace.base;
 
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -26,6 +28,19 @@ public final class Digests {
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("bug: every JDK has " + algorithm, e);
     }
+  }
+
+  /// Bytes that can be written to a stream.
+  @FunctionalInterface
+  public interface Content<E extends Exception> {
+    void writeTo(OutputStream sink) throws E;
+  }
+
+  /// The MD5 of `content` in hexadecimal, as in an ETag.
+  public static <E extends Exception> String md5Hex(Content<E> content) throws E {
+    MessageDigest md5 = md5();
+    content.writeTo(new DigestOutputStream(OutputStream.nullOutputStream(), md5));
+    return Text.hex(md5.digest());
   }
 
   public static Mac hmacSha1(byte[] key) {

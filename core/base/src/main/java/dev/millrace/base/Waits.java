@@ -1,6 +1,9 @@
 package dev.millrace.base;
 
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 
 /// Helpers for waiting and for handling interrupts. All of them leave the thread's interrupt flag
 /// set after an interrupt.
@@ -31,6 +34,22 @@ public final class Waits {
         Thread.currentThread().interrupt();
       }
     }
+  }
+
+  /// Waits for a task to end, without being interruptible.
+  ///
+  /// @return the task's exception, or empty if it didn't fail
+  public static Optional<Throwable> forEnd(Future<?> task) {
+    uninterrupted(() -> {
+      try {
+        task.get();
+      } catch (ExecutionException _) {
+        // The failure is returned below.
+      }
+    });
+    return task.state() == Future.State.FAILED
+        ? Optional.of(task.exceptionNow())
+        : Optional.empty();
   }
 
   /// Sleeps before a retry.

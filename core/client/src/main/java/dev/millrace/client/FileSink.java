@@ -1,14 +1,14 @@
 package dev.millrace.client;
 
+import dev.millrace.base.BlockOutput;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /// A download destination that may be backed by a local file. A node on the same machine may write
 /// to the file directly. In that case, nothing is written to this stream, and its callbacks report
 /// the node's progress instead.
-public abstract class FileSink extends OutputStream {
+public abstract class FileSink extends BlockOutput {
   /// The file's absolute path, if there is a file and nothing has been written to it yet.
   public abstract Optional<Path> path();
 

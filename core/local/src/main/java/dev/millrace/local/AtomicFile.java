@@ -3,6 +3,8 @@ package dev.millrace.local;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Platform;
+import dev.millrace.base.PrivateFile;
+import dev.millrace.base.Quietly;
 import dev.millrace.model.FileAttributes;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -206,23 +208,11 @@ public final class AtomicFile implements AutoCloseable {
       if (Platform.of(target).isWindows()) {
         FileModes.apply(attributes, target); // Closing a file may update its time.
       }
+      if (durable) {
+        PrivateFile.syncParentFolder(target);
+      }
     } catch (IOException e) {
       discard();
-      throw LocalErrors.writing(target, e);
-    }
-    if (durable) {
-      syncFolder();
-    }
-  }
-
-  private void syncFolder() {
-    Path folder = target.toAbsolutePath().getParent();
-    if (folder == null) {
-      return;
-    }
-    try {
-      Platform.of(folder).syncFolder(folder);
-    } catch (IOException e) {
       throw LocalErrors.writing(target, e);
     }
   }
@@ -236,22 +226,9 @@ public final class AtomicFile implements AutoCloseable {
   }
 
   private void discard() {
-    try {
-      channel.close();
-    } catch (IOException e) {
-      // The file is deleted anyway, and the first failure is the one to report.
-    }
+    Quietly.close(channel);
     if (temporary != null) {
-      deleteQuietly(temporary);
-    }
-  }
-
-  /// Deletes a temporary file, if possible.
-  static void deleteQuietly(Path temporary) {
-    try {
-      Files.deleteIfExists(temporary);
-    } catch (IOException e) {
-      // The earlier failure is the one to report.
+      Quietly.delete(temporary);
     }
   }
 }

@@ -24,18 +24,14 @@ public final class LocalErrors {
 
   /// The failure of writing `path`; [BrokenPipe] for a pipe that no one reads.
   public static MillraceException writing(Path path, IOException cause) {
-    return readerGone(cause)
-        ? BrokenPipe.of(PathNames.shown(path), cause)
-        : of(PathNames.shown(path), cause, WRITE_REMEDY);
+    return writing(PathNames.shown(path), cause);
   }
 
   /// The failure of writing to a stream called `name`; [BrokenPipe] for a pipe that no one reads.
   public static MillraceException writing(String name, IOException cause) {
-    return readerGone(cause) ? BrokenPipe.of(name, cause) : of(name, cause, WRITE_REMEDY);
-  }
-
-  private static boolean readerGone(IOException cause) {
-    return SystemError.of(cause) == SystemError.BROKEN_PIPE;
+    return SystemError.of(cause) == SystemError.BROKEN_PIPE
+        ? BrokenPipe.of(name, cause)
+        : of(name, cause, WRITE_REMEDY);
   }
 
   private static MillraceException of(String name, IOException cause, String remedy) {

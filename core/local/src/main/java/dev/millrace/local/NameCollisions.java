@@ -1,6 +1,7 @@
 package dev.millrace.local;
 
 import dev.millrace.base.Platform;
+import dev.millrace.base.Quietly;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -95,8 +96,8 @@ final class NameCollisions {
     } catch (IOException _) {
       return true;
     } finally {
-      AtomicFile.deleteQuietly(file);
-      AtomicFile.deleteQuietly(probe);
+      Quietly.delete(file);
+      Quietly.delete(probe);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.local;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ErrorCode;
@@ -7,8 +8,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Platform;
 import dev.millrace.base.RawText;
 import dev.millrace.base.Text;
-import java.io.ByteArrayOutputStream;
 import java.net.URI;
+import java.net.URLDecoder;
 import java.nio.file.FileSystems;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -82,9 +83,9 @@ public final class PathNames {
   static String rawLastName(Path path) {
     Path last = path.getFileName();
     String name = last == null ? "" : last.toString();
-    return name.chars().allMatch(c -> c < 0x80) || !hasByteNames(path)
+    return last == null || name.chars().allMatch(c -> c < 0x80) || !hasByteNames(path)
         ? name
-        : RawText.of(lastNameBytes(path));
+        : RawText.of(bytes(last));
   }
 
   /// Formats a path for display, showing bytes that aren't valid UTF-8 as `\xNN`.
@@ -115,27 +116,7 @@ public final class PathNames {
     // and a trailing one, which `toUri` appends to a folder.
     String raw = path.getFileSystem().getPath("/").resolve(path).toUri().getRawPath();
     int end = raw.endsWith("/") && !shown.endsWith("/") ? raw.length() - 1 : raw.length();
-    return unescape(raw, path.isAbsolute() ? 0 : 1, end);
-  }
-
-  private static byte[] lastNameBytes(Path path) {
-    String raw = path.toUri().getRawPath();
-    int end = raw.endsWith("/") ? raw.length() - 1 : raw.length();
-    return unescape(raw, raw.lastIndexOf('/', end - 1) + 1, end);
-  }
-
-  /// Decodes the given range of a percent-encoded URI path into bytes.
-  private static byte[] unescape(String raw, int begin, int end) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(end - begin);
-    for (int i = begin; i < end; i++) {
-      char c = raw.charAt(i);
-      if (c == '%') {
-        bytes.write(Integer.parseInt(raw, i + 1, i + 3, 16));
-        i += 2;
-      } else {
-        bytes.write(c);
-      }
-    }
-    return bytes.toByteArray();
+    String escaped = raw.substring(path.isAbsolute() ? 0 : 1, end).replace("+", "%2B");
+    return URLDecoder.decode(escaped, ISO_8859_1).getBytes(ISO_8859_1);
   }
 }

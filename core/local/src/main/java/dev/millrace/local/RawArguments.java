@@ -4,8 +4,6 @@ import dev.millrace.base.RawText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,20 +65,11 @@ public final class RawArguments {
 
   // Reads words that each end with a NUL.
   private static List<String> read(Path file) {
-    byte[] bytes;
     try {
-      bytes = Files.readAllBytes(file);
-    } catch (IOException e) {
+      List<String> words = List.of(RawText.of(Files.readAllBytes(file)).split("\0", -1));
+      return words.subList(0, words.size() - 1);
+    } catch (IOException _) {
       return List.of();
     }
-    List<String> words = new ArrayList<>();
-    int begin = 0;
-    for (int i = 0; i < bytes.length; i++) {
-      if (bytes[i] == 0) {
-        words.add(RawText.of(Arrays.copyOfRange(bytes, begin, i)));
-        begin = i + 1;
-      }
-    }
-    return words;
   }
 }

@@ -17,9 +17,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.util.HexFormat;
 
 /// A resumable download that appears under its final name only when it is complete. Until then, its
 /// bytes are kept in `millrace-TAG.part` in the same folder, where the next attempt finds them. The
@@ -115,10 +112,7 @@ public final class ResumableFile implements AutoCloseable {
   }
 
   private String md5() throws IOException {
-    MessageDigest md5 = Digests.md5();
-    Channels.newInputStream(channel.position(0))
-        .transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), md5));
-    return HexFormat.of().formatHex(md5.digest());
+    return Digests.md5Hex(Channels.newInputStream(channel.position(0))::transferTo);
   }
 
   /// Closes the partial file, keeping it for the next attempt unless it is empty.

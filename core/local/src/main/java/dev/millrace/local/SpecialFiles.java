@@ -78,7 +78,12 @@ public final class SpecialFiles {
 
   /// Describes the file type for messages, such as `a named pipe` or `a socket`.
   static String describe(Path path) {
-    return describe(type(path));
+    return switch (type(path)) {
+      case 0x1000 -> "a named pipe";
+      case 0x2000, 0x6000 -> "a device";
+      case 0xc000 -> "a socket";
+      default -> "neither file nor folder";
+    };
   }
 
   /// The file type bits of the path's mode, or 0 if they are unknown.
@@ -88,14 +93,5 @@ public final class SpecialFiles {
     } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
       return 0;
     }
-  }
-
-  private static String describe(int type) {
-    return switch (type) {
-      case 0x1000 -> "a named pipe";
-      case 0x2000, 0x6000 -> "a device";
-      case 0xc000 -> "a socket";
-      default -> "neither file nor folder";
-    };
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Platform;
+import dev.millrace.base.Quietly;
 import dev.millrace.base.Text;
 import dev.millrace.model.FileAttributes;
 import java.io.IOException;
@@ -71,7 +72,7 @@ public final class SymbolicLink {
       Files.move(
           temporary, linkPath, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      AtomicFile.deleteQuietly(temporary);
+      Quietly.delete(temporary);
       throw LocalErrors.writing(linkPath, e);
     }
   }

@@ -60,18 +60,7 @@ public final class WatchedOutput extends FileSink {
 
   @Override
   public void writtenElsewhere(long bytes) throws IOException {
-    try {
-      stop.check();
-      file.orElseThrow().writtenElsewhere(bytes - writtenBytes);
-    } catch (MillraceException e) {
-      failure = Optional.of(e);
-      throw new IOException(e.getMessage(), e);
-    } catch (IOException e) {
-      failedElsewhere(e);
-      throw e;
-    }
-    writtenBytes = bytes;
-    progress.accept(bytes);
+    advanceTo(bytes, () -> file.orElseThrow().writtenElsewhere(bytes - writtenBytes));
   }
 
   @Override
@@ -80,15 +69,19 @@ public final class WatchedOutput extends FileSink {
   }
 
   @Override
-  public void write(int value) throws IOException {
-    write(new byte[] {(byte) value}, 0, 1);
+  public void write(byte[] source, int offset, int length) throws IOException {
+    advanceTo(writtenBytes + length, () -> sink.write(source, offset, length));
   }
 
-  @Override
-  public void write(byte[] source, int offset, int length) throws IOException {
+  private interface Write {
+    void run() throws IOException;
+  }
+
+  /// Runs a write that brings the output to `totalBytes`, and remembers its failure.
+  private void advanceTo(long totalBytes, Write write) throws IOException {
     try {
       stop.check();
-      sink.write(source, offset, length);
+      write.run();
     } catch (MillraceException e) {
       failure = Optional.of(e);
       throw new IOException(e.getMessage(), e);
@@ -96,7 +89,7 @@ public final class WatchedOutput extends FileSink {
       failure = Optional.of(LocalErrors.writing(name, e));
       throw e;
     }
-    writtenBytes += length;
+    writtenBytes = totalBytes;
     progress.accept(writtenBytes);
   }
 

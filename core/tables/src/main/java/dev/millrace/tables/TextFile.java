@@ -2,6 +2,7 @@ package dev.millrace.tables;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.base.BlockOutput;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -123,7 +124,7 @@ public final class TextFile {
   }
 
   /// Decodes the bytes that are written to it, and counts their lines for the error message.
-  private static final class Decoding extends OutputStream {
+  private static final class Decoding extends BlockOutput {
     private final CharsetDecoder decoder;
     private final boolean marked;
     private final Writer text;
@@ -137,11 +138,6 @@ public final class TextFile {
       this.marked = marked;
       this.text = text;
       this.chars = CharBuffer.allocate((int) Math.ceil(BUFFER_BYTES * decoder.maxCharsPerByte()));
-    }
-
-    @Override
-    public void write(int next) throws IOException {
-      write(new byte[] {(byte) next}, 0, 1);
     }
 
     @Override

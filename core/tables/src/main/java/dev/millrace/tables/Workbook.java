@@ -206,9 +206,8 @@ final class Workbook implements Rows.Opener {
               .toList();
       throw new AmbiguousFileException(
           file,
-          List.of(
-              new FormatQuestion(
-                  "dialect.sheet", "several sheets have rows, and one is analysed", choices)));
+          new FormatQuestion(
+              "dialect.sheet", "several sheets have rows, and one is analysed", choices));
     }
     return candidates.getFirst();
   }

@@ -33,11 +33,6 @@ class NamedSink extends FileSink {
   }
 
   @Override
-  public void write(int value) {
-    here.write(value);
-  }
-
-  @Override
   public void write(byte[] source, int offset, int length) {
     here.write(source, offset, length);
   }

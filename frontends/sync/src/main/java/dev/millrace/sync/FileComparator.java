@@ -3,7 +3,6 @@ package dev.millrace.sync;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Digests;
 import dev.millrace.base.MillraceException;
-import dev.millrace.base.Text;
 import dev.millrace.client.Files;
 import dev.millrace.local.FileDigest;
 import dev.millrace.local.LocalFile;
@@ -16,8 +15,6 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -124,10 +121,8 @@ public record FileComparator(
 
   /// Computes the MD5 of a multipart upload, whose ETag doesn't reveal it.
   private String storedMd5(BucketName bucket, Listed stored) {
-    MessageDigest digest = Digests.md5();
-    var sink = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
-    content.accept(stored.in(bucket), new WatchedOutput("digest", sink, stop, _ -> {}));
-    return Text.hex(digest.digest());
+    return Digests.md5Hex(sink ->
+        content.accept(stored.in(bucket), new WatchedOutput("digest", sink, stop, _ -> {})));
   }
 
   private static boolean isSettled(LocalFile local, LocalFile.Stamp stamp, long nowMillis) {

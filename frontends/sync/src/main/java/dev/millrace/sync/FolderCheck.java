@@ -6,7 +6,6 @@ import dev.millrace.base.DataFolders;
 import dev.millrace.base.Digests;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
-import dev.millrace.base.Text;
 import dev.millrace.local.FileDigest;
 import dev.millrace.local.KeyFolder;
 import dev.millrace.local.LocalErrors;
@@ -20,12 +19,9 @@ import dev.millrace.model.KeyFilter;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -256,10 +252,7 @@ public final class FolderCheck {
   /// Downloads a stored file to compute its MD5. This is needed when the ETag doesn't match,
   /// because the ETag of a job output or multipart upload isn't the MD5 of its content.
   private String downloadedMd5(Listed stored) {
-    MessageDigest digest = Digests.forAlgorithm("MD5");
-    var sink = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
-    var _ = files.get(stored.in(target.bucket()), ByteRange.whole(), sink);
-    return Text.hex(digest.digest());
+    return Digests.md5Hex(sink -> files.get(stored.in(target.bucket()), ByteRange.whole(), sink));
   }
 
   /// Keeps one error for each message, because both passes may run into the same one.

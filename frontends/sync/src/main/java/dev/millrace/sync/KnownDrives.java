@@ -5,6 +5,7 @@ import dev.millrace.local.Drive;
 import dev.millrace.local.Drives;
 import dev.millrace.local.LocalFile;
 import dev.millrace.local.PathNames;
+import dev.millrace.model.KeyPaths;
 import dev.millrace.model.Listed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -148,8 +149,8 @@ public final class KnownDrives {
     if (drive.place().startsWith("/")) {
       seenMountPoints.add(drive.place());
     }
-    while (!folder.isEmpty() && driveOf(SpecialFileNames.parent(folder)).equals(drive)) {
-      folder = SpecialFileNames.parent(folder);
+    while (!folder.isEmpty() && driveOf(KeyPaths.parent(folder)).equals(drive)) {
+      folder = KeyPaths.parent(folder);
     }
     ids.put(folder, drive.id());
   }

@@ -58,11 +58,6 @@ public final class SpecialFileNames {
     return path.substring(0, path.lastIndexOf('/') + 1);
   }
 
-  /// The folder that contains a subfolder, whose path ends with `/`.
-  public static String parent(String subfolder) {
-    return folder(subfolder.substring(0, subfolder.length() - 1));
-  }
-
   private static String name(String path) {
     return path.substring(path.lastIndexOf('/') + 1);
   }

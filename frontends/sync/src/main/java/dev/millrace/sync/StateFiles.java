@@ -26,7 +26,7 @@ public final class StateFiles {
   /// A file that belongs to one local folder and its destination.
   public static Path of(Path home, Path source, Destination target, String suffix) {
     String pair = PathNames.shown(source.toAbsolutePath().normalize()) + "\n" + target;
-    String name = Text.hex(Digests.forAlgorithm("SHA-256").digest(pair.getBytes(UTF_8)));
+    String name = Text.hex(Digests.sha256().digest(pair.getBytes(UTF_8)));
     return home.resolve("watch").resolve(name.substring(0, NAME_LENGTH) + suffix);
   }
 

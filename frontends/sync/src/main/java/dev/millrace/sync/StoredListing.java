@@ -8,9 +8,13 @@ import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Iterates over a bucket listing of any length, in key order. It holds one page in memory at a
@@ -26,21 +30,16 @@ public final class StoredListing extends LookaheadIterator<StoredListing.Item> {
     }
   }
 
-  private final Function<ListRequest, ListPage> pages;
-  private ListRequest request;
-  private ListPage page;
-  private int nextEntry;
-  private int nextPrefix;
+  private final Iterator<ListPage> pages;
+  private Iterator<Item> page = Collections.emptyIterator();
 
   /// Reads the first page. Fails with NO_SUCH_BUCKET.
   public StoredListing(Files files, ListRequest request) {
     this(files::list, request);
   }
 
-  private StoredListing(Function<ListRequest, ListPage> pages, ListRequest request) {
-    this.pages = pages;
-    this.request = request;
-    this.page = pages.apply(request);
+  private StoredListing(Function<ListRequest, ListPage> list, ListRequest request) {
+    this.pages = request.pages(list).iterator();
   }
 
   /// The current objects under a prefix, without those that are known to be unreadable.
@@ -67,28 +66,18 @@ public final class StoredListing extends LookaheadIterator<StoredListing.Item> {
 
   @Override
   protected @Nullable Item findNext() {
-    while (nextEntry == page.entries().size() && nextPrefix == page.commonPrefixes().size()) {
-      if (page.next().isEmpty()) {
-        return null;
-      }
-      request = request.from(page.next().get());
-      page = pages.apply(request);
-      nextEntry = 0;
-      nextPrefix = 0;
+    while (!page.hasNext() && pages.hasNext()) {
+      page = inKeyOrder(pages.next());
     }
-    // A page has two sorted lists: objects and common prefixes (folders). Merge them by taking
-    // whichever next item sorts first.
-    boolean entry = nextEntry < page.entries().size();
-    boolean prefix = nextPrefix < page.commonPrefixes().size();
-    if (entry
-        && (!prefix
-            || KeyOrder.compare(
-                    page.entries().get(nextEntry).key().value(),
-                    page.commonPrefixes().get(nextPrefix))
-                <= 0)) {
-      Listed listed = page.entries().get(nextEntry++);
-      return Item.of(listed);
-    }
-    return new Item(page.commonPrefixes().get(nextPrefix++), Optional.empty());
+    return page.hasNext() ? page.next() : null;
+  }
+
+  /// Merges the objects and the common prefixes of a page. Versions of one key keep their order.
+  private static Iterator<Item> inKeyOrder(ListPage page) {
+    Stream<Item> prefixes =
+        page.commonPrefixes().stream().map(prefix -> new Item(prefix, Optional.empty()));
+    return Stream.concat(page.entries().stream().map(Item::of), prefixes)
+        .sorted(Comparator.comparing(Item::name, KeyOrder::compare))
+        .iterator();
   }
 }

@@ -59,7 +59,7 @@ public final class VerifiedFiles {
             local.sizeBytes() + " " + local.modified(),
             stamp.inode() + " " + stamp.changeNanos(),
             etag);
-    return ByteBuffer.wrap(Digests.forAlgorithm("SHA-256").digest(text.getBytes(UTF_8))).getLong();
+    return ByteBuffer.wrap(Digests.sha256().digest(text.getBytes(UTF_8))).getLong();
   }
 
   boolean contains(long entry) {

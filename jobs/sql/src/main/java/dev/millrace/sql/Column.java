@@ -1,5 +1,7 @@
 package dev.millrace.sql;
 
+import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /// A column of a table or of a query result.
@@ -12,5 +14,17 @@ public record Column(String name, String type) {
 
   public boolean numeric() {
     return NUMERIC.matcher(type).matches();
+  }
+
+  /// Returns `written`, with a suffix such as `_1` if that name is taken. SQL ignores case in
+  /// names.
+  ///
+  /// @param taken names in lower case, to which the new one is added
+  public static String claimUniqueName(String written, Set<String> taken) {
+    String name = written;
+    for (int i = 1; !taken.add(name.toLowerCase(Locale.ROOT)); i++) {
+      name = written + "_" + i;
+    }
+    return name;
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.imports;
 import dev.millrace.base.BlockInput;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Quietly;
 import dev.millrace.s3client.ListedVersion;
 import dev.millrace.s3client.Request;
 import dev.millrace.s3client.S3Client;
@@ -89,10 +90,6 @@ final class SourceBody extends BlockInput {
 
   @Override
   public void close() {
-    try {
-      reply.body().close();
-    } catch (IOException _) {
-      // Nothing more is read from this connection.
-    }
+    Quietly.close(reply.body());
   }
 }

@@ -1,6 +1,7 @@
 package dev.millrace.content;
 
 import dev.millrace.base.Batcher;
+import dev.millrace.base.Waits;
 import dev.millrace.model.Volume;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.EncryptedChunk;
@@ -38,7 +39,7 @@ final class ChunkBatcher {
   List<MemberFailure> put(Volume volume, EncryptedChunk chunk, long timeoutNanos) {
     Future<List<MemberFailure>> outcome =
         batcher.add(volume, new Put(chunk, timeoutNanos), ChunkBatch.sizeBytes(chunk)).outcome();
-    UninterruptibleWaits.forEnd(outcome)
+    Waits.forEnd(outcome)
         .ifPresent(thrown -> {
           throw MemberFailure.reason(thrown);
         });

@@ -4,6 +4,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.Limits;
+import dev.millrace.base.Waits;
 import dev.millrace.content.ContentWriter.Written;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.ChunkPosition;
@@ -411,7 +412,7 @@ final class EncryptedContentWriter implements ContentWriter {
       // behind its work.
       FutureTask<Boolean> md5Finished = new FutureTask<>(() -> true);
       md5.add(held, filledBytes, filledBytes, md5Finished);
-      UninterruptibleWaits.forEnd(md5Finished);
+      Waits.forEnd(md5Finished);
     }
     if (earlyChunk != null) {
       earlyChunk.sized().fill().abandon();

@@ -47,6 +47,6 @@ final class ReadAhead<T> {
   /// Waits uninterruptibly until the read has stopped using its buffer.
   void finish() {
     // Ignore any failure here. `await` reports it, unless the transfer has already failed.
-    UninterruptibleWaits.forEnd(task);
+    Waits.forEnd(task);
   }
 }

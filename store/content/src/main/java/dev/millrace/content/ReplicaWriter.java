@@ -3,6 +3,7 @@ package dev.millrace.content;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
@@ -160,7 +161,7 @@ final class ReplicaWriter {
     List<MemberFailure> failures = new ArrayList<>();
     for (int i = 0; i < puts.size(); i++) {
       NodeId member = members.get(i);
-      UninterruptibleWaits.forEnd(puts.get(i))
+      Waits.forEnd(puts.get(i))
           .ifPresent(thrown ->
               failures.add(
                   new MemberFailure(

@@ -3,6 +3,7 @@ package dev.millrace.content;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
@@ -232,8 +233,7 @@ final class StripeRead {
   /// Runs the reads in parallel, and returns only when all have stopped writing to their buffers.
   private static void runAll(List<FutureTask<Boolean>> reads) {
     reads.forEach(read -> Thread.ofVirtual().name("millrace-read").start(read));
-    List<Throwable> thrown =
-        reads.stream().flatMap(read -> UninterruptibleWaits.forEnd(read).stream()).toList();
+    List<Throwable> thrown = reads.stream().flatMap(read -> Waits.forEnd(read).stream()).toList();
     if (!thrown.isEmpty()) {
       throw MemberFailure.reason(thrown.getFirst());
     }

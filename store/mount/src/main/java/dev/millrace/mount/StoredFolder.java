@@ -32,8 +32,6 @@ import dev.millrace.model.catalog.Precondition;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HashMap;
@@ -324,9 +322,7 @@ final class StoredFolder {
   /// Whether the stored file has the same contents as `body`. An uploaded file's ETag is its MD5.
   private static boolean hasBytes(Found.File file, InputStream body) {
     try {
-      MessageDigest md5 = Digests.md5();
-      body.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), md5));
-      return Text.hex(md5.digest()).equals(file.etag());
+      return Digests.md5Hex(body::transferTo).equals(file.etag());
     } catch (IOException _) {
       return false;
     }

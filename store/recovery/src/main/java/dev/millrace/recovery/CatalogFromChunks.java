@@ -4,7 +4,6 @@ import dev.millrace.base.Digests;
 import dev.millrace.base.FolderTree;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
-import dev.millrace.base.Text;
 import dev.millrace.catalog.Lineage;
 import dev.millrace.catalog.raft.CatalogRebuild;
 import dev.millrace.catalog.raft.RaftCatalog;
@@ -18,9 +17,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.recovery.VersionSalvage.Salvaged;
 import dev.millrace.volumes.VolumeUsage;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -188,10 +185,8 @@ public final class CatalogFromChunks {
   /// The MD5 of the bytes, or null when they can't be read.
   private @Nullable String md5(Salvaged salvaged) {
     Stored stored = RecoveryParts.stored(salvaged, /* etag= */ "");
-    var digest = new DigestOutputStream(OutputStream.nullOutputStream(), Digests.md5());
     try {
-      content.open(stored).transferTo(0, stored.sizeBytes(), digest);
-      return Text.hex(digest.getMessageDigest().digest());
+      return Digests.md5Hex(sink -> content.open(stored).transferTo(0, stored.sizeBytes(), sink));
     } catch (MillraceException e) {
       if (RecoveryParts.isMissingOrDamaged(e)) {
         return null;

@@ -35,8 +35,7 @@ public record Inbox(Files files, Pipeline pipeline) {
   /// @param folder the subfolder's path in the bucket
   public Optional<Listed> markerIn(String folder) {
     return shallow(folder + new KeyPattern(pipeline.marker()).head())
-        .pages(files::list)
-        .flatMap(page -> page.entries().stream())
+        .entries(files::list)
         .filter(it -> !it.folderMarker())
         .filter(it -> pipeline.isMarker(it.key().value().substring(folder.length())))
         .max(Comparator.comparingLong(Listed::storedMillis));

@@ -1,6 +1,7 @@
 package dev.millrace.http.client;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Quietly;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,7 +47,7 @@ final class TlsTransport implements Transport {
       throws IOException {
     Socket socket = new Socket();
     Duration totalTimeout = first ? FIRST_HANDSHAKE : atMost;
-    ConnectionTimeout limit = ConnectionTimeout.start(totalTimeout, () -> closeQuietly(socket));
+    ConnectionTimeout limit = ConnectionTimeout.start(totalTimeout, () -> Quietly.close(socket));
     try {
       socket.setTcpNoDelay(true);
       socket.setKeepAlive(true);
@@ -64,7 +65,7 @@ final class TlsTransport implements Transport {
       tls.setSoTimeout(0);
       return new TlsTransport(socket, tls);
     } catch (IOException | RuntimeException e) {
-      closeQuietly(socket);
+      Quietly.close(socket);
       if (limit.expired()) {
         throw new SocketTimeoutException(
             "no TLS connection within " + totalTimeout.toMillis() + " ms");
@@ -108,15 +109,6 @@ final class TlsTransport implements Transport {
   /// Closes the socket without sending TLS's `close_notify`, which would block behind a hung write.
   @Override
   public void close() {
-    closeQuietly(socket);
-  }
-
-  private static void closeQuietly(Socket socket) {
-    try {
-      socket.close();
-    } catch (IOException e) {
-      // The connection is gone in any case, and no one needs it any more.
-      return;
-    }
+    Quietly.close(socket);
   }
 }

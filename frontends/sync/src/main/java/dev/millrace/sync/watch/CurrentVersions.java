@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.Limits;
 import dev.millrace.local.KeyOrder;
+import dev.millrace.model.KeyPaths;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.sync.Destination;
@@ -29,7 +30,7 @@ record CurrentVersions(Map<String, Listed> byPath, Set<String> lost) {
     // Go up from the first path until it is a prefix of the last path, and so of all the others.
     String common = paths.size() == 1 ? paths.first() : SpecialFileNames.folder(paths.first());
     while (!paths.last().startsWith(common)) {
-      common = SpecialFileNames.parent(common);
+      common = KeyPaths.parent(common);
     }
     String prefix = target.prefix() + common;
     // If that is too long to be the prefix of a key, list the whole target instead.

@@ -251,8 +251,8 @@ record Leftovers(WatchOptions options, WatchedFiles files, UploadHistory history
 
   /// Whether a local file has the content of `whole`, and that begins with the content of `start`.
   private boolean beginsWith(String path, Listed whole, Listed start, StopSignal stop) {
-    MessageDigest prefix = Digests.forAlgorithm("MD5");
-    MessageDigest all = Digests.forAlgorithm("MD5");
+    MessageDigest prefix = Digests.md5();
+    MessageDigest all = Digests.md5();
     try (InputStream in = files.get(path).file().open(stop)) {
       byte[] buffer = new byte[BUFFER_BYTES];
       long offset = 0;

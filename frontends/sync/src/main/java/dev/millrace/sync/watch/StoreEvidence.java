@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Gatherers;
 
 /// Finds out whether an upload that is no longer stored was removed by someone, or lost because the
 /// store went back in time. An instance serves one connection.
@@ -172,8 +173,8 @@ final class StoreEvidence {
         questions.add(question(path, copy, 0));
       }
     });
-    for (int from = 0; from < questions.size(); from += Limits.PAGE_ENTRIES) {
-      var page = questions.subList(from, Math.min(questions.size(), from + Limits.PAGE_ENTRIES));
+    for (var page :
+        questions.stream().gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES)).toList()) {
       var request = new PastUploads(target.bucket(), page);
       Failures.emptyOn(REFUSALS, () -> store.call(WatcherOperations.ERASED_UPLOADS, request))
           .ifPresentOrElse(

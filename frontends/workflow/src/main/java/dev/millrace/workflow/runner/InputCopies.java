@@ -88,8 +88,7 @@ record InputCopies(Files files, KeyScope run) {
 
   private Stream<Listed> list(KeyScope folder) {
     return ListRequest.all(folder.bucket(), folder.path())
-        .pages(files::list)
-        .flatMap(page -> page.entries().stream())
+        .entries(files::list)
         .filter(it -> !it.folderMarker());
   }
 

@@ -2,7 +2,6 @@ package dev.millrace.analysis.io;
 
 import dev.millrace.base.Waits;
 import java.util.concurrent.BlockingDeque;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
@@ -65,16 +64,8 @@ final class WorkQueue {
     }
     while (!piece.isDone()) {
       if (!run(waiting.poll())) {
-        Waits.uninterrupted(() -> await(piece));
+        var _ = Waits.forEnd(piece); // The piece retains its exception for the caller.
       }
-    }
-  }
-
-  private static void await(FutureTask<?> piece) throws InterruptedException {
-    try {
-      var _ = piece.get();
-    } catch (ExecutionException _) {
-      // The piece retains its exception for the caller.
     }
   }
 }

@@ -7,7 +7,6 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Jobs.PrefixInput;
 import dev.millrace.model.KeySelection;
-import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.NotFoundErrors;
@@ -19,7 +18,6 @@ import dev.millrace.net.Catalog;
 import dev.millrace.wire.task.ResultKey;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// Expands input prefixes into the objects that they match. Thread-safe.
 final class Prefixes {
@@ -68,25 +66,17 @@ final class Prefixes {
   }
 
   private List<Listed> matches(PrefixInput prefix, boolean includeFolderMarkers) {
-    List<Listed> matches = new ArrayList<>();
-    Optional<ListRequest> next = Optional.of(ListRequest.all(prefix.bucket(), prefix.prefix()));
-    while (next.isPresent()) {
-      ListRequest request = next.get();
-      ListPage page = catalog.query(new CatalogQuery.ListObjects(request));
-      for (Listed listed : page.entries()) {
-        if (prefix.only().isPresent() && !prefix.only().get().selects(listed.key().value())) {
-          continue;
-        }
-        if (includeFolderMarkers || !listed.folderMarker()) {
-          matches.add(listed);
-        }
-      }
-      if (matches.size() > maxInputs) {
-        throw MillraceException.invalid(
-            "%s: it matches more than the %s inputs a job may have: split the inputs among several jobs"
-                .formatted(name(prefix), maxInputs));
-      }
-      next = page.next().map(request::from);
+    List<Listed> matches =
+        ListRequest.all(prefix.bucket(), prefix.prefix())
+            .entries(request -> catalog.query(new CatalogQuery.ListObjects(request)))
+            .filter(it -> prefix.only().isEmpty() || prefix.only().get().selects(it.key().value()))
+            .filter(it -> includeFolderMarkers || !it.folderMarker())
+            .limit(maxInputs + 1L)
+            .toList();
+    if (matches.size() > maxInputs) {
+      throw MillraceException.invalid(
+          "%s: it matches more than the %s inputs a job may have: split the inputs among several jobs"
+              .formatted(name(prefix), maxInputs));
     }
     return matches;
   }

@@ -3,7 +3,7 @@ package dev.millrace.sandbox.cgroup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.millrace.sandbox.os.CleanupSteps;
+import dev.millrace.base.Quietly;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -62,7 +62,7 @@ public final class KernelFiles implements Closeable {
   @Override
   public synchronized void close() {
     closed = true;
-    open.values().forEach(CleanupSteps::closeQuietly);
+    open.values().forEach(Quietly::close);
     open.clear();
   }
 }

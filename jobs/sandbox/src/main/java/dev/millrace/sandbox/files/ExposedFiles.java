@@ -3,6 +3,7 @@ package dev.millrace.sandbox.files;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Quietly;
 import dev.millrace.sandbox.os.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -292,11 +293,7 @@ public final class ExposedFiles {
   private void remove(Path copy) {
     copied.remove(copy);
     Folders.remove(copy);
-    try {
-      Files.deleteIfExists(copy);
-    } catch (IOException e) {
-      // The copy will be removed with the whole folder, on close.
-    }
+    Quietly.delete(copy); // If this fails, the copy is removed with the whole folder, on close.
   }
 
   /// Removes the folder. Also removes its parent, which several sandboxes share, if it is then
@@ -305,11 +302,7 @@ public final class ExposedFiles {
     Folders.remove(folder);
     Path above = folder.getParent();
     if (runsAsRoot && above != null) {
-      try {
-        Files.deleteIfExists(above);
-      } catch (IOException e) {
-        // another sandbox still has a folder there
-      }
+      Quietly.delete(above); // This fails while another sandbox still has a folder there.
     }
   }
 }

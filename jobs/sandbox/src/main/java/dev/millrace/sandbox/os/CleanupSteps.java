@@ -2,6 +2,7 @@ package dev.millrace.sandbox.os;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Quietly;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,16 +25,8 @@ public final class CleanupSteps implements Runnable {
 
   /// Registers a stream to be closed during cleanup, and returns the stream.
   public <T extends Closeable> T closeLater(T stream) {
-    add(() -> closeQuietly(stream));
+    add(() -> Quietly.close(stream));
     return stream;
-  }
-
-  public static void closeQuietly(Closeable stream) {
-    try {
-      stream.close();
-    } catch (IOException _) {
-      // The program didn't read the data that was still buffered.
-    }
   }
 
   public void deleteLater(Path file) {

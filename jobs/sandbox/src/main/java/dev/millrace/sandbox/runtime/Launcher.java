@@ -1,11 +1,11 @@
 package dev.millrace.sandbox.runtime;
 
 import dev.millrace.base.JavaFiles;
+import dev.millrace.base.Quietly;
 import dev.millrace.base.Text;
 import dev.millrace.base.Waits;
 import dev.millrace.sandbox.launcher.Launch;
 import dev.millrace.sandbox.launcher.LauncherMain;
-import dev.millrace.sandbox.os.CleanupSteps;
 import dev.millrace.sandbox.os.PeekableInput;
 import dev.millrace.sandbox.os.ProcessStarter;
 import java.io.DataInputStream;
@@ -99,7 +99,7 @@ final class Launcher implements AutoCloseable {
   /// Stops the launcher by closing its standard input. It kills its program before it exits.
   @Override
   public void close() {
-    CleanupSteps.closeQuietly(requests);
+    Quietly.close(requests);
     Waits.uninterrupted(() -> jvm.waitFor(EXIT_SECONDS, TimeUnit.SECONDS));
   }
 

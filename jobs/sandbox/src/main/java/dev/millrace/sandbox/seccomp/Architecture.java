@@ -1,6 +1,7 @@
 package dev.millrace.sandbox.seccomp;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A CPU architecture that the sandbox supports, with the numbers of the system calls that
 /// [SeccompFilter] treats specially. [DeniedCall] has the numbers of the calls that are denied
@@ -21,12 +22,7 @@ public enum Architecture {
 
   /// Returns the architecture with this Java name, such as `amd64`.
   public static Optional<Architecture> fromJavaName(String name) {
-    for (Architecture architecture : values()) {
-      if (architecture.javaName.equals(name)) {
-        return Optional.of(architecture);
-      }
-    }
-    return Optional.empty();
+    return Stream.of(values()).filter(it -> it.javaName.equals(name)).findFirst();
   }
 
   /// The value of `e_machine` in the ELF header of this architecture's programs.

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Quietly;
 import dev.millrace.base.Waits;
 import dev.millrace.sandbox.RunningProgram;
 import dev.millrace.sandbox.SandboxEnd;
@@ -11,7 +12,6 @@ import dev.millrace.sandbox.SandboxLimits;
 import dev.millrace.sandbox.cgroup.Cgroup;
 import dev.millrace.sandbox.cgroup.StopCause;
 import dev.millrace.sandbox.launcher.ProcessTree;
-import dev.millrace.sandbox.os.CleanupSteps;
 import dev.millrace.sandbox.os.PeekableInput;
 import dev.millrace.sandbox.os.ProcessStat;
 import java.io.Closeable;
@@ -520,7 +520,7 @@ public final class SupervisedProcess implements RunningProgram {
     kill();
     // Wait for the watching thread to finish, and ignore whether it failed.
     end.handle((_, _) -> null).join();
-    List.<Closeable>of(stdin(), stdout(), stderr()).forEach(CleanupSteps::closeQuietly);
+    List.<Closeable>of(stdin(), stdout(), stderr()).forEach(Quietly::close);
     parts.cleanUp().run();
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.sql.csv;
 import static dev.millrace.tables.TableStart.filledWidth;
 
 import dev.millrace.sql.Answers;
+import dev.millrace.sql.Column;
 import dev.millrace.tables.Rows;
 import dev.millrace.tables.TableHead;
 import dev.millrace.tables.TableStart;
@@ -250,11 +251,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     List<String> names = new ArrayList<>();
     for (String cell : cells) {
       String base = cell.isEmpty() ? "column" + names.size() : cell.replace('\0', ' ');
-      String name = base;
-      for (int i = 1; !taken.add(key(name)); i++) {
-        name = base + "_" + i;
-      }
-      names.add(name);
+      names.add(Column.claimUniqueName(base, taken));
     }
     return names;
   }

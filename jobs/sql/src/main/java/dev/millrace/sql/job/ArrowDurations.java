@@ -3,6 +3,7 @@ package dev.millrace.sql.job;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.sql.Column;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.UnreadableTableException;
 import java.nio.ByteBuffer;
@@ -140,7 +141,7 @@ final class ArrowDurations {
           SqlType.childPath(
               parent,
               childrenHaveNames
-                  ? RenamedColumns.claimUniqueName(name(fieldPosition(field, FIELD_NAME)), taken)
+                  ? Column.claimUniqueName(name(fieldPosition(field, FIELD_NAME)), taken)
                   : SqlType.ITEM);
       int tag = buffer.get(fieldPosition(field, FIELD_TYPE_TAG));
       if (tag == DURATION_TAG) {

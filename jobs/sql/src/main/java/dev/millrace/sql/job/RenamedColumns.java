@@ -2,6 +2,7 @@ package dev.millrace.sql.job;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.millrace.sql.Column;
 import dev.millrace.sql.SqlQuotes;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,20 +44,11 @@ final class RenamedColumns {
   void addFields(List<String> written) {
     Set<String> taken = new HashSet<>();
     for (String nameInFile : written) {
-      String name = claimUniqueName(nameInFile, taken);
+      String name = Column.claimUniqueName(nameInFile, taken);
       if (!name.equals(nameInFile)) {
         fields.put(nameInFile, name);
       }
     }
-  }
-
-  /// Returns the name that a reader gives to a column, and adds it to `taken` in lower case.
-  static String claimUniqueName(String written, Set<String> taken) {
-    String name = written;
-    for (int i = 1; !taken.add(name.toLowerCase(Locale.ROOT)); i++) {
-      name = written + "_" + i;
-    }
-    return name;
   }
 
   /// The new names of the renamed columns, by their names in the files.

@@ -1,5 +1,6 @@
 package dev.millrace.worker.reserve;
 
+import dev.millrace.base.Quietly;
 import dev.millrace.base.Waits;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,13 +66,7 @@ final class ClaimWatcher implements AutoCloseable {
 
   @Override
   public void close() {
-    try {
-      if (service != null) {
-        service.close();
-      }
-    } catch (IOException _) {
-      // Ignored, because the caller may already have been granted its claim, and throwing here
-      // would leak it.
-    }
+    // The caller may already have been granted its claim, and throwing here would leak it.
+    Quietly.close(service);
   }
 }

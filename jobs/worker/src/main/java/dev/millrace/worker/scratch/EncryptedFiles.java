@@ -1,6 +1,7 @@
 package dev.millrace.worker.scratch;
 
 import dev.millrace.base.EncryptedBlocks;
+import dev.millrace.base.Quietly;
 import dev.millrace.sandbox.os.Folders;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -11,7 +12,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
-import org.jspecify.annotations.Nullable;
 
 /// Stores the contents of one command's temporary (scratch) files, encrypted on disk. Files are
 /// identified by number, and unwritten ranges read as zeros. The caller tracks their sizes. Not
@@ -47,7 +47,7 @@ final class EncryptedFiles implements AutoCloseable {
   /// Drops the bytes from `sizeBytes` on.
   void truncate(long number, long sizeBytes) throws IOException {
     if (sizeBytes == 0) {
-      closeQuietly(open.remove(number));
+      Quietly.close(open.remove(number));
       Files.deleteIfExists(path(number));
       return;
     }
@@ -71,18 +71,8 @@ final class EncryptedFiles implements AutoCloseable {
 
   @Override
   public void close() {
-    open.values().forEach(EncryptedFiles::closeQuietly);
+    open.values().forEach(Quietly::close);
     open.clear();
     Folders.remove(folder);
-  }
-
-  private static void closeQuietly(@Nullable RandomAccessFile file) {
-    try {
-      if (file != null) {
-        file.close();
-      }
-    } catch (IOException _) {
-      // Its bytes are not needed any more.
-    }
   }
 }

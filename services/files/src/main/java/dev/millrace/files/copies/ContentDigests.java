@@ -2,14 +2,10 @@ package dev.millrace.files.copies;
 
 import dev.millrace.base.Digests;
 import dev.millrace.base.Limits;
-import dev.millrace.base.Text;
 import dev.millrace.content.ContentReader;
 import dev.millrace.content.ContentStore;
 import dev.millrace.model.ContentTag;
 import dev.millrace.model.StoredVersion;
-import java.io.OutputStream;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 
 /// MD5 digests, in hexadecimal, for comparing versions whose ETags can't be compared.
 public final class ContentDigests {
@@ -30,9 +26,6 @@ public final class ContentDigests {
   }
 
   private static String md5(ContentReader reader, long position, long length) {
-    MessageDigest digest = Digests.md5();
-    reader.transferTo(
-        position, length, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-    return Text.hex(digest.digest());
+    return Digests.md5Hex(sink -> reader.transferTo(position, length, sink));
   }
 }

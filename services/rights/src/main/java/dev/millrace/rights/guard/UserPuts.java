@@ -19,10 +19,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import java.util.Optional;
 
 /// Stores an ordinary user's files under version ids that the user can't choose. Thread-safe.
@@ -94,9 +91,9 @@ final class UserPuts {
 
   private static ObjectInfo requireSameContent(
       ObjectInfo stored, VersionId mark, InputStream body) {
-    MessageDigest md5 = Digests.md5();
+    String md5;
     try {
-      body.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), md5));
+      md5 = Digests.md5Hex(body::transferTo);
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.INCOMPLETE_BODY,
@@ -104,7 +101,7 @@ final class UserPuts {
               .formatted(Text.printable(stored.ref().toString()), e.getMessage()),
           e);
     }
-    if (!Text.hex(md5.digest()).equals(stored.etag())) {
+    if (!md5.equals(stored.etag())) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
           "version " + mark + ": it already exists, with other bytes: choose a new id");
