@@ -1,6 +1,8 @@
 package dev.millrace.base;
 
+import java.util.Collection;
 import java.util.HexFormat;
+import java.util.stream.Collectors;
 
 /// Formats text for people, and for identifiers.
 public final class Text {
@@ -29,6 +31,12 @@ public final class Text {
   /// `text` with its first character in upper case.
   public static String capitalized(String text) {
     return text.isEmpty() ? text : Character.toUpperCase(text.charAt(0)) + text.substring(1);
+  }
+
+  /// Lists at most `limit` items and counts the others, as in `a, b and 3 more`.
+  public static String abridged(Collection<String> items, int limit) {
+    String shown = items.stream().limit(limit).collect(Collectors.joining(", "));
+    return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
   }
 
   /// Makes `text` safe for one line of a terminal or log. Control characters, and bytes that

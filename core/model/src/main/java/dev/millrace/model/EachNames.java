@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /// Derives input labels and output names for a job that produces one output per input (`--each`).
 /// It does no I/O.
@@ -124,11 +123,8 @@ public final class EachNames {
   /// Formats paths for a message. A long list is truncated, and ends with the number of omitted
   /// paths.
   public static String listed(Collection<String> paths) {
-    return paths.stream()
-            .sorted()
-            .limit(LISTED_PATHS)
-            .map(path -> "'" + Text.printable(path) + "'")
-            .collect(Collectors.joining(", "))
-        + (paths.size() > LISTED_PATHS ? " and " + (paths.size() - LISTED_PATHS) + " more" : "");
+    return Text.abridged(
+        paths.stream().sorted().map(path -> "'" + Text.printable(path) + "'").toList(),
+        LISTED_PATHS);
   }
 }

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Checks that a folder is suitable before it becomes a node's home (data directory).
@@ -90,13 +89,8 @@ public final class HomeFolderCheck {
   }
 
   private static String shown(List<String> names) {
-    return names.stream()
-            .limit(MAX_NAMES_SHOWN)
-            .map(name -> "'" + Text.printable(name) + "'")
-            .collect(Collectors.joining(", "))
-        + (names.size() > MAX_NAMES_SHOWN
-            ? " and " + (names.size() - MAX_NAMES_SHOWN) + " more"
-            : "");
+    return Text.abridged(
+        names.stream().map(name -> "'" + Text.printable(name) + "'").toList(), MAX_NAMES_SHOWN);
   }
 
   private static MillraceException refusal(Path folder, String whyAndRemedy) {

@@ -1,5 +1,6 @@
 package dev.millrace.model.task;
 
+import dev.millrace.base.Text;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskId;
 import java.util.List;
@@ -34,8 +35,6 @@ public record RunningTask(
 
   /// Describes the inputs of a task, such as `a.txt and 2 more`.
   public static String describe(List<String> labels) {
-    return labels.isEmpty()
-        ? ""
-        : labels.getFirst() + (labels.size() > 1 ? " and " + (labels.size() - 1) + " more" : "");
+    return Text.abridged(labels, 1);
   }
 }

@@ -140,11 +140,7 @@ public record AuditEvent(
   }
 
   private static String summary(List<String> names) {
-    return switch (names.size()) {
-      case 0 -> "no files";
-      case 1 -> names.getFirst();
-      default -> names.getFirst() + " and " + (names.size() - 1) + " more";
-    };
+    return names.isEmpty() ? "no files" : Text.abridged(names, 1);
   }
 
   /// Divides names into lists that each fit into one entry. There is at least one list.

@@ -37,10 +37,7 @@ public record FailedJob(JobInfo job) {
         return text.location();
       }
       return "Failed on "
-          + inputs.stream().limit(NAMED_INPUTS).map(FailureText::path).collect(joining(", "))
-          + (inputs.size() > NAMED_INPUTS
-              ? " and " + (inputs.size() - NAMED_INPUTS) + " more"
-              : "");
+          + Text.abridged(inputs.stream().map(FailureText::path).toList(), NAMED_INPUTS);
     }
   }
 

@@ -11,6 +11,7 @@ import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.Units;
 import dev.millrace.analysis.vitals.Cells;
 import dev.millrace.base.ShellWords;
+import dev.millrace.base.Text;
 import dev.millrace.tables.AmbiguousFileException;
 import dev.millrace.tables.FormatQuestion;
 import dev.millrace.tables.Rows;
@@ -27,7 +28,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 
 /// The detected structure of a table of vital signs: which columns hold the time, the person and
 /// the measurements, and how to read them. It is determined before the first row is analysed, from
@@ -333,14 +333,9 @@ public final class Layout {
       warnings.add(
           new Warning(
               Warning.NO_RULES,
-              "the template has no rules for %s%s, so no value is dropped there, and none counts for NEWS2: --answer columns.NAME=SIGN says which sign a column is%s"
+              "the template has no rules for %s, so no value is dropped there, and none counts for NEWS2: --answer columns.NAME=SIGN says which sign a column is%s"
                   .formatted(
-                      unchecked.stream()
-                          .limit(MAX_COLUMNS_IN_WARNING)
-                          .collect(Collectors.joining(", ")),
-                      unchecked.size() > MAX_COLUMNS_IN_WARNING
-                          ? " and " + (unchecked.size() - MAX_COLUMNS_IN_WARNING) + " more"
-                          : "",
+                      Text.abridged(unchecked, MAX_COLUMNS_IN_WARNING),
                       scan.numericColumns().stream().anyMatch(this::mayHaveIntervals)
                           ? ", and columns.NAME=beats that it has the intervals between heartbeats"
                           : ""),

@@ -69,13 +69,6 @@ public final class ProgramVersions {
   /// Returns a text such as `node 8c11`, or `nodes 8c11, 90ab`.
   public static String describeNodes(Collection<NodeId> nodes) {
     return (nodes.size() == 1 ? "node " : "nodes ")
-        + nodes.stream()
-            .sorted()
-            .limit(MAX_LISTED_NODES)
-            .map(NodeId::brief)
-            .collect(Collectors.joining(", "))
-        + (nodes.size() > MAX_LISTED_NODES
-            ? " and " + (nodes.size() - MAX_LISTED_NODES) + " more"
-            : "");
+        + Text.abridged(nodes.stream().sorted().map(NodeId::brief).toList(), MAX_LISTED_NODES);
   }
 }

@@ -10,6 +10,7 @@ import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.LineDelimiter;
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Text;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.ColumnCheck;
 import dev.millrace.sql.SqlQuotes;
@@ -506,12 +507,7 @@ public final class CsvTable {
           .forEach(note ->
               filesByNote.computeIfAbsent(note, _ -> new ArrayList<>()).add(survey.file().name()));
     }
-    filesByNote.forEach((note, names) ->
-        notes.add(
-            names.getFirst()
-                + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "")
-                + ": "
-                + note));
+    filesByNote.forEach((note, names) -> notes.add(Text.abridged(names, 1) + ": " + note));
     return notes;
   }
 
@@ -535,9 +531,6 @@ public final class CsvTable {
 
   private static String listed(List<String> columns) {
     return (columns.size() == 1 ? "column " : "columns ")
-        + columns.stream().limit(MAX_LISTED_COLUMNS).collect(joining(", "))
-        + (columns.size() > MAX_LISTED_COLUMNS
-            ? " and " + (columns.size() - MAX_LISTED_COLUMNS) + " more"
-            : "");
+        + Text.abridged(columns, MAX_LISTED_COLUMNS);
   }
 }

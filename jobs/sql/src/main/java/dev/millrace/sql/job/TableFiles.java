@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toSet;
 
+import dev.millrace.base.Text;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.StoredName;
@@ -115,12 +116,9 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
   }
 
   static Optional<String> leftOutNote(Collection<String> labels, String why) {
-    return labels.stream()
-        .findFirst()
-        .map(first ->
-            "%s%s: left out, because %s"
-                .formatted(
-                    first, labels.size() > 1 ? " and " + (labels.size() - 1) + " more" : "", why));
+    return labels.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Text.abridged(labels, 1) + ": left out, because " + why);
   }
 
   /// Asks the user about any file that appears to belong to a different table. Each file's columns
