@@ -196,14 +196,7 @@ public final class RandomCalls {
             VolunteerWork.NONE,
             List.of()),
         publishFiles(),
-        new CatalogCommand.EndJob(
-            values.jobId(),
-            values.pick(List.of(JobState.values())),
-            values.text(),
-            values.some(3, jobs::failure),
-            random.nextBoolean(),
-            jobs.history(),
-            /* errorInfo= */ Optional.empty()),
+        endJob(),
         new CatalogCommand.RetryJob(values.jobId()),
         new CatalogCommand.ForgetJob(values.jobId()),
         new CatalogCommand.SetLease(lease()),
@@ -227,6 +220,17 @@ public final class RandomCalls {
         new CatalogCommand.RequireFormat(FeatureFormat.MOVES),
         new CatalogCommand.RestoreJob(jobs.job()),
         ifReplaceable());
+  }
+
+  private CatalogCommand<?> endJob() {
+    return new CatalogCommand.EndJob(
+        values.jobId(),
+        values.pick(List.of(JobState.values())),
+        values.text(),
+        values.some(3, jobs::failure),
+        random.nextBoolean(),
+        jobs.history(),
+        /* errorInfo= */ Optional.empty());
   }
 
   private static CatalogCommand<?> ifReplaceable() {
