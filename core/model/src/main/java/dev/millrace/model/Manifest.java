@@ -18,11 +18,15 @@ import java.util.stream.Collectors;
 public record Manifest(
     List<Extent> extents, Optional<Shortfall> shortfall, OptionalLong leasedMillis) {
 
-  public static final Manifest EMPTY =
-      new Manifest(List.of(), Optional.empty(), OptionalLong.empty());
+  public static final Manifest EMPTY = of(List.of());
 
   public Manifest {
     extents = List.copyOf(extents);
+  }
+
+  /// Returns a manifest that has neither a shortfall nor a lease time.
+  public static Manifest of(List<Extent> extents) {
+    return new Manifest(extents, Optional.empty(), OptionalLong.empty());
   }
 
   /// Returns a manifest with the chunks of all parts, in order.

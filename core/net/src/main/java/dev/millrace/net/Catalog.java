@@ -1,12 +1,18 @@
 package dev.millrace.net;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.StoredRecord;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Executes commands and queries on the catalog, whether its masters are local or remote.
@@ -25,6 +31,21 @@ public interface Catalog extends AutoCloseable {
   /// freshness check, the guarantee is weaker: the query sees the commands from before the scope
   /// began, and those that the caller has learned of since.
   <R> R query(CatalogQuery<R> query);
+
+  /// Runs a query. Returns nothing on a user error, as when the version no longer exists.
+  default <R> Optional<R> find(CatalogQuery<R> query) {
+    return Failures.emptyOn(Failures.USER_ERRORS, () -> query(query));
+  }
+
+  /// Returns a job, or nothing if its record has been removed.
+  default Optional<Job> findJob(JobId id) {
+    return Failures.emptyOn(ErrorCode.NO_SUCH_JOB, () -> query(new CatalogQuery.GetJob(id)));
+  }
+
+  /// Returns one page of a bucket's listing.
+  default ListPage list(ListRequest request) {
+    return query(new CatalogQuery.ListObjects(request));
+  }
 
   /// Looks up a bucket. Fails with NO_SUCH_BUCKET.
   default Bucket bucket(BucketName name) {

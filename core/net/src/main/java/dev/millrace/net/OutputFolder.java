@@ -1,6 +1,5 @@
 package dev.millrace.net;
 
-import dev.millrace.base.Failures;
 import dev.millrace.base.Id128;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.EachNames;
@@ -120,7 +119,7 @@ public record OutputFolder(
         .forEach(it -> requests.add(ListRequest.all(bucket, key + "/" + it)));
     while (!requests.isEmpty()) {
       ListRequest request = requests.remove();
-      ListPage page = catalog.query(new CatalogQuery.ListObjects(request));
+      ListPage page = catalog.list(request);
       List<Listed> files =
           page.entries().stream()
               .filter(file -> !file.folderMarker() && !skipped.test(file.key()))
@@ -237,7 +236,8 @@ public record OutputFolder(
   }
 
   public Optional<StoredVersion> version(ObjectRef ref) {
-    return unlessRemoved(new CatalogQuery.GetVersion(ref))
+    return catalog
+        .find(new CatalogQuery.GetVersion(ref))
         .filter(StoredVersion.class::isInstance)
         .map(StoredVersion.class::cast);
   }
@@ -257,11 +257,6 @@ public record OutputFolder(
   }
 
   public Optional<Job> job(JobId id) {
-    return unlessRemoved(new CatalogQuery.GetJob(id));
-  }
-
-  /// Runs a query. Returns empty on a user error, such as when the version or job no longer exists.
-  private <R> Optional<R> unlessRemoved(CatalogQuery<R> query) {
-    return Failures.emptyOn(Failures.USER_ERRORS, () -> catalog.query(query));
+    return catalog.find(new CatalogQuery.GetJob(id));
   }
 }

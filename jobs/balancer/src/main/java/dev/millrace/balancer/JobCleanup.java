@@ -91,8 +91,8 @@ public final class JobCleanup {
   /// a failed `--each` job is remembered as long as any of its outputs exists.
   private void discardExpiredOutput() {
     for (KeptOutput output : KeptOutput.all(catalog::query).toList()) {
-      Failures.emptyOn(
-              ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(output.job())))
+      catalog
+          .findJob(output.job())
           .filter(job -> !rule.expiredJobs(List.of(job), clock.currentMillis()).isEmpty())
           .ifPresent(job -> tryRemove(KeptOutput.discard(job.id())));
     }
@@ -121,10 +121,7 @@ public final class JobCleanup {
 
   private List<ObjectRef> inputs(JobId job) {
     // The job may have ended and been removed since it was listed.
-    return Failures.emptyOn(
-            ErrorCode.NO_SUCH_JOB,
-            () -> catalog.query(new CatalogQuery.GetJob(job)).spec().inputs())
-        .orElse(List.of());
+    return catalog.findJob(job).map(found -> found.spec().inputs()).orElse(List.of());
   }
 
   /// Deletes the records of the given jobs that have expired and are no longer needed, and returns
@@ -149,9 +146,7 @@ public final class JobCleanup {
       return false;
     }
     var ref = new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output());
-    return Failures.emptyOn(
-            Failures.USER_ERRORS, () -> catalog.query(new CatalogQuery.GetVersion(ref)))
-        .isPresent();
+    return catalog.find(new CatalogQuery.GetVersion(ref)).isPresent();
   }
 
   /// Destroys a bucket's expired versions, except those in `inUse`, and returns their number.

@@ -1,8 +1,6 @@
 package dev.millrace.balancer;
 
 import dev.millrace.balancer.run.JobViews;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.base.Limits;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobCounts;
@@ -41,8 +39,7 @@ record StoredJobs(Catalog catalog) {
   }
 
   Optional<Job> find(JobId id) {
-    return Failures.emptyOn(
-        ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)));
+    return catalog.findJob(id);
   }
 
   /// The results of a job's finished tasks.
@@ -82,8 +79,8 @@ record StoredJobs(Catalog catalog) {
     ObjectRef ref = new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output());
     // The result may have been deleted in the meantime.
     long sizeBytes =
-        Failures.emptyOn(
-                Failures.USER_ERRORS, () -> catalog.query(new CatalogQuery.GetVersion(ref)))
+        catalog
+            .find(new CatalogQuery.GetVersion(ref))
             .map(found -> found instanceof StoredVersion version ? version.sizeBytes() : 0L)
             .orElse(0L);
     return JobViews.progressFromRecord(job, sizeBytes);
@@ -94,9 +91,8 @@ record StoredJobs(Catalog catalog) {
   JobProgress refreshed(JobProgress progress) {
     return progress.job().keptBytes().isEmpty()
         ? progress
-        : Failures.emptyOn(
-                ErrorCode.NO_SUCH_JOB,
-                () -> catalog.query(new CatalogQuery.GetJob(progress.job().id())))
+        : catalog
+            .findJob(progress.job().id())
             .map(job -> progress.with(JobInfo.of(job)))
             .orElse(progress);
   }

@@ -30,7 +30,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -274,8 +273,7 @@ public final class ChunkRewriter {
   private Manifest write(StoredVersion version, int index) {
     Extent extent = version.stored().content().extents().get(index);
     byte[] bytes = new byte[extent.lengthBytes()];
-    open(version, new Manifest(List.of(extent), Optional.empty(), OptionalLong.empty()))
-        .read(0, bytes, 0, bytes.length);
+    open(version, Manifest.of(List.of(extent))).read(0, bytes, 0, bytes.length);
     // A version can be written in numbered pieces. Write this extent as a piece of its own, which
     // is encrypted with the version's existing data key.
     ContentWriter writer =

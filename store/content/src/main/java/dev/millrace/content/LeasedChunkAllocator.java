@@ -208,12 +208,7 @@ final class LeasedChunkAllocator implements ChunkAllocator {
       // skipped, because it has only just been stored. The temporary manifest serves only to get
       // the ids of the chunks.
       new PresenceCheck(parts.map(), parts.nodes())
-          .require(
-              new Manifest(
-                      extents.subList(0, extents.size() - 1),
-                      Optional.empty(),
-                      OptionalLong.empty())
-                  .chunks());
+          .require(Manifest.of(extents.subList(0, extents.size() - 1)).chunks());
     }
     if (degraded.isEmpty()) {
       return new Manifest(extents, /* shortfall= */ Optional.empty(), leasedMillis);
@@ -237,6 +232,6 @@ final class LeasedChunkAllocator implements ChunkAllocator {
 
   @Override
   public void free(List<Extent> extents) {
-    access.free(new Manifest(extents, Optional.empty(), OptionalLong.empty()).chunks());
+    access.free(Manifest.of(extents).chunks());
   }
 }

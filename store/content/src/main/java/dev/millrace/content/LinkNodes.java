@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
@@ -162,10 +161,7 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
             (chunk, plainBytes) ->
                 ChunkCipher.withKey(Objects.requireNonNull(keys.get(chunk)), chunk, plainBytes),
             new Content.Chunked(
-                new Manifest(
-                    plan.chunks().stream().map(LinkPlan.Chunk::extent).toList(),
-                    Optional.empty(),
-                    OptionalLong.empty())),
+                Manifest.of(plan.chunks().stream().map(LinkPlan.Chunk::extent).toList())),
             plan.end() - plan.offset());
     try {
       reader.transferTo(from - plan.offset(), plan.end() - from, sink);

@@ -2,6 +2,7 @@ package dev.millrace.content;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.TrackedOutput;
 import dev.millrace.client.Files;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.Plans;
@@ -14,12 +15,9 @@ import dev.millrace.model.ReadStats;
 import dev.millrace.net.BufferPool;
 import dev.millrace.wire.crypto.ChunkCipher;
 import dev.millrace.wire.crypto.DataKey;
-import java.io.FilterOutputStream;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /// A byte range of a file version that a client reads directly from the storage nodes. It uses a
 /// *plan* from a gateway, which lists the chunks, their nodes, access tokens and the data key. If
@@ -32,7 +30,6 @@ final class PlannedObject implements OpenObject {
   private final ObjectInfo info;
   private final ByteRange.Resolved part;
   private Optional<ReadStats> stats = Optional.empty();
-  private long writtenBytes;
 
   PlannedObject(
       Files gateway, Plans plans, BufferPool pool, Plans.ReadPlan plan, ByteRange.Resolved part) {
@@ -61,18 +58,20 @@ final class PlannedObject implements OpenObject {
 
   @Override
   public void writeTo(OutputStream sink) {
+    // The gateway continues where the direct read stopped.
+    var out = new TrackedOutput(sink, part.offset());
     try {
-      readDirectly(new Counted(sink));
+      readDirectly(out);
     } catch (MillraceException e) {
       if (!DirectFiles.gatewayMayHelp(e)) {
         throw e;
       }
     }
-    if (writtenBytes < part.length()) {
-      long last = part.offset() + part.length() - 1;
+    long last = part.offset() + part.length() - 1;
+    if (out.position() <= last) {
       try (OpenObject rest =
-          gateway.openPart(info.ref(), new ByteRange.Between(part.offset() + writtenBytes, last))) {
-        rest.writeTo(new Counted(sink));
+          gateway.openPart(info.ref(), new ByteRange.Between(out.position(), last))) {
+        rest.writeTo(out);
       }
     }
   }
@@ -101,25 +100,10 @@ final class PlannedObject implements OpenObject {
               pool,
               Clock.system(),
               (chunk, plainBytes) -> new ChunkCipher(key, chunk, plainBytes),
-              new Content.Chunked(
-                  new Manifest(plan.extents(), Optional.empty(), OptionalLong.empty())),
+              new Content.Chunked(Manifest.of(plan.extents())),
               info.sizeBytes());
       new StoredObject(info, part, reader, () -> {}, () -> {}).writeTo(sink);
       stats = Optional.of(reader.stats());
-    }
-  }
-
-  /// Counts the bytes in `writtenBytes`, so that the gateway can continue where the direct read
-  /// stopped.
-  private final class Counted extends FilterOutputStream {
-    Counted(OutputStream sink) {
-      super(sink);
-    }
-
-    @Override
-    public void write(byte[] source, int offset, int length) throws IOException {
-      out.write(source, offset, length);
-      writtenBytes += length;
     }
   }
 

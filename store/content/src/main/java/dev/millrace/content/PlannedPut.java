@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +74,7 @@ final class PlannedPut implements ChunkAllocator {
 
   @Override
   public Manifest manifest(List<Extent> extents) {
-    return new Manifest(extents, Optional.empty(), OptionalLong.empty());
+    return Manifest.of(extents);
   }
 
   /// Aborts the plan, which makes the gateway free all the chunks that it has assigned.

@@ -3,13 +3,12 @@ package dev.millrace.content;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.ReadScope;
+import dev.millrace.base.TrackedOutput;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ReadStats;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
-import java.io.FilterOutputStream;
-import java.io.IOException;
 import java.io.OutputStream;
 
 /// A reader that switches to a version's new chunks if a [ChunkRewriter] replaces the old ones
@@ -52,9 +51,8 @@ final class RewriteAwareReader implements ContentReader {
   @Override
   public void transferTo(long position, long length, OutputStream sink) {
     // Count the bytes already delivered, so that a retry continues after them.
-    Counted counted = new Counted(sink);
-    runWithReopen(
-        () -> reader.transferTo(position + counted.bytes, length - counted.bytes, counted));
+    var out = new TrackedOutput(sink, position);
+    runWithReopen(() -> reader.transferTo(out.position(), position + length - out.position(), out));
   }
 
   private void runWithReopen(Runnable read) {
@@ -90,19 +88,5 @@ final class RewriteAwareReader implements ContentReader {
       failure.addSuppressed(e);
     }
     return false;
-  }
-
-  private static final class Counted extends FilterOutputStream {
-    private long bytes;
-
-    Counted(OutputStream sink) {
-      super(sink);
-    }
-
-    @Override
-    public void write(byte[] source, int offset, int length) throws IOException {
-      out.write(source, offset, length);
-      bytes += length;
-    }
   }
 }

@@ -122,9 +122,8 @@ final class VersionCopies {
       return Optional.empty();
     }
     // Two entries reach the newest file, even if a delete marker hides it.
-    var newest =
-        new ListRequest(bucket, key.value(), "", /* allVersions= */ true, Optional.empty(), 2);
-    return catalog.query(new CatalogQuery.ListObjects(newest)).entries().stream()
+    var newest = ListRequest.versions(bucket, key.value()).limitedTo(2);
+    return catalog.list(newest).entries().stream()
         .filter(it -> it.key().equals(key) && !it.deleteMarker())
         .findFirst()
         .filter(replaced -> !replaced.etag().equals(source.etag()))

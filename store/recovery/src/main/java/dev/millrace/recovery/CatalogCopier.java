@@ -268,7 +268,7 @@ public final class CatalogCopier {
             /* after= */ Optional.empty(),
             Limits.PAGE_ENTRIES);
     LongSummaryStatistics checkpointTimes =
-        catalog.query(new CatalogQuery.ListObjects(lineagePrefixes)).commonPrefixes().stream()
+        catalog.list(lineagePrefixes).commonPrefixes().stream()
             .flatMap(life -> copies(ListRequest.all(BucketName.CATALOG, life + "checkpoint/")))
             .mapToLong(copy -> ((CopyName.Checkpoint) copy.name()).madeMillis())
             .summaryStatistics();
@@ -439,7 +439,7 @@ public final class CatalogCopier {
                           first.from(
                               new ListRequest.Cursor(listed.key().value(), Optional.empty())))
                       .orElse(first);
-              ListPage page = catalog.query(new CatalogQuery.ListObjects(request));
+              ListPage page = catalog.list(request);
               return new Page<>(page.entries(), page.next().isEmpty());
             })
         .flatMap(listed ->

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /// One backup copy of the catalog, either a checkpoint or a range of log entries, reassembled from
 /// the chunks in the volumes.
@@ -60,7 +59,7 @@ record CatalogCopy(CopyName name, Salvaged content) {
                   new ObjectKey(in.readUTF()),
                   new VersionId(SortFields.readId(in)),
                   SortFields.readKey(in),
-                  new Manifest(extents, Optional.empty(), OptionalLong.empty()));
+                  Manifest.of(extents));
           return of(content)
               .orElseThrow()
               .withLineage(new Lineage(in.readLong(), SortFields.readId(in)));

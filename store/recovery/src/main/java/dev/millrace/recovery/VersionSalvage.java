@@ -17,8 +17,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -126,10 +124,7 @@ final class VersionSalvage implements AutoCloseable {
                 first.key(),
                 first.version(),
                 first.dataKey(),
-                new Manifest(
-                    candidate.extents,
-                    /* shortfall= */ Optional.empty(),
-                    /* leasedMillis= */ OptionalLong.empty())));
+                Manifest.of(candidate.extents)));
       } else {
         incomplete.accept(first);
       }

@@ -7,13 +7,13 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.base.TrackedOutput;
 import dev.millrace.client.LinkPlan;
 import dev.millrace.client.api.PlanJson;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Target;
 import dev.millrace.http.client.TlsChoice;
 import dev.millrace.model.NodeId;
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -85,7 +85,7 @@ public final class RemoteLink implements AutoCloseable {
   /// @param first the initial plan, whose file must still be the link's current target
   /// @throws MillraceException PRECONDITION_FAILED if the file has changed
   public Sources download(LinkPlan first, long from, LinkPlan.Reader reader, OutputStream sink) {
-    Counted out = new Counted(sink, from);
+    TrackedOutput out = new TrackedOutput(sink, from);
     Map<NodeId, Long> byNode = new TreeMap<>();
     if (first.folder()) {
       return new Sources(byNode, downloadArchive(out));
@@ -99,7 +99,7 @@ public final class RemoteLink implements AutoCloseable {
     LinkPlan plan = first;
     for (int withoutProgress = 0;
         !plan.chunks().isEmpty() && withoutProgress < PLANS_WITHOUT_PROGRESS; ) {
-      long before = out.position;
+      long before = out.position();
       // Read from the nodes if the plan covers the current position. The lambda lets the reader
       // fetch the plan again, to renew its short-lived access tokens.
       if (before >= plan.offset() && before < plan.end()) {
@@ -108,21 +108,21 @@ public final class RemoteLink implements AutoCloseable {
             .bytesByNode()
             .forEach((node, bytes) -> byNode.merge(node, bytes, Long::sum));
       }
-      directBytes += out.position - before;
-      withoutProgress = out.position == before ? withoutProgress + 1 : 0;
-      if (out.position < plan.end()) {
-        relay(first, Math.min(first.sizeBytes(), out.position + Limits.CHUNK_BYTES), out);
+      directBytes += out.position() - before;
+      withoutProgress = out.position() == before ? withoutProgress + 1 : 0;
+      if (out.position() < plan.end()) {
+        relay(first, Math.min(first.sizeBytes(), out.position() + Limits.CHUNK_BYTES), out);
       }
-      if (out.position == first.sizeBytes()) {
+      if (out.position() == first.sizeBytes()) {
         break;
       }
-      plan = plan(first, out.position);
+      plan = plan(first, out.position());
     }
     // Relay whatever is left. An empty file is requested too, so that its download is counted.
-    if (out.position < first.sizeBytes() || first.sizeBytes() == 0) {
+    if (out.position() < first.sizeBytes() || first.sizeBytes() == 0) {
       relay(first, first.sizeBytes(), out);
     }
-    return new Sources(byNode, out.position - from - directBytes);
+    return new Sources(byNode, out.position() - from - directBytes);
   }
 
   /// Fetches the plan for a later position, and fails with PRECONDITION_FAILED if the file has
@@ -138,8 +138,8 @@ public final class RemoteLink implements AutoCloseable {
   }
 
   /// Downloads through the gateway, from the current position of `out` up to `to`.
-  private void relay(LinkPlan plan, long to, Counted out) {
-    long from = out.position;
+  private void relay(LinkPlan plan, long to, TrackedOutput out) {
+    long from = out.position();
     Call sameVersion = call(Optional.empty()).with("If-Match", '"' + plan.etag() + '"');
     // `Download` calls the lambda for its first request, and again to resume after an interruption.
     // A request for the whole file needs no `Range` header.
@@ -148,7 +148,7 @@ public final class RemoteLink implements AutoCloseable {
             from + receivedBytes == 0 && to == plan.sizeBytes()
                 ? sameVersion
                 : sameVersion.with("Range", "bytes=" + (from + receivedBytes) + "-" + (to - 1)));
-    if (out.position != to) {
+    if (out.position() != to) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
           Text.printable(plan.name())
@@ -158,7 +158,7 @@ public final class RemoteLink implements AutoCloseable {
 
   /// Downloads a folder's ZIP archive, and returns the position reached. An archive can't be
   /// resumed, so the download fails if it is interrupted after the first byte.
-  private long downloadArchive(Counted out) {
+  private long downloadArchive(TrackedOutput out) {
     new Download(api, out, BLOCK_BYTES)
         .run(receivedBytes -> {
           if (receivedBytes > 0) {
@@ -166,24 +166,7 @@ public final class RemoteLink implements AutoCloseable {
           }
           return call(Optional.empty());
         });
-    return out.position;
-  }
-
-  /// Passes bytes on to the sink, and tracks the position in the file that the download has
-  /// reached.
-  private static final class Counted extends FilterOutputStream {
-    private long position;
-
-    Counted(OutputStream sink, long position) {
-      super(sink);
-      this.position = position;
-    }
-
-    @Override
-    public void write(byte[] source, int offset, int length) throws IOException {
-      out.write(source, offset, length);
-      position += length;
-    }
+    return out.position();
   }
 
   @Override

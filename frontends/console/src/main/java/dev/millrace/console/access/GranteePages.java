@@ -32,14 +32,7 @@ public final class GranteePages {
       var bucket = new BucketName(parts[0]);
       String path = parts.length > 1 ? parts[1] : "";
       // If a file has exactly this key, even a deleted one, it comes first in a listing of `path`.
-      var firstEntryRequest =
-          new ListRequest(
-              bucket,
-              path,
-              /* delimiter= */ "",
-              /* allVersions= */ true,
-              /* after= */ Optional.empty(),
-              /* limit= */ 1);
+      var firstEntryRequest = ListRequest.versions(bucket, path).limitedTo(1);
       boolean file =
           !path.endsWith("/")
               && request.files().list(firstEntryRequest).entries().stream()

@@ -125,14 +125,7 @@ final class SkippedInputs {
   /// began, because the job may already have been corrected once. The key is the part of the
   /// version id that all files of one job share.
   private Map<Id128, List<Listed>> resultsByWriter() {
-    var first =
-        new ListRequest(
-            job.spec().outputBucket(),
-            outputFolder,
-            /* delimiter= */ "",
-            /* allVersions= */ true,
-            /* after= */ Optional.empty(),
-            ListRequest.all(job.spec().outputBucket(), outputFolder).limit());
+    var first = ListRequest.versions(job.spec().outputBucket(), outputFolder);
     Set<ObjectKey> foundAtStart = new HashSet<>();
     Map<Id128, List<Listed>> byWriter = new LinkedHashMap<>();
     var page = ifAvailable(() -> request.files().list(first));

@@ -13,7 +13,6 @@ import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.Step;
 import dev.millrace.model.SymbolicLinks;
 import dev.millrace.model.WithFiles;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.JobSources;
 import dev.millrace.net.OutputFolder;
@@ -86,7 +85,7 @@ final class DependencyVersions {
     ListRequest first = ListRequest.all(option.bucket(), option.path());
     for (Optional<ListRequest> next = Optional.of(first);
         next.isPresent() && versions.size() <= WithFiles.MOST_FILES; ) {
-      ListPage page = catalog.query(new CatalogQuery.ListObjects(next.get()));
+      ListPage page = catalog.list(next.get());
       page.entries().stream()
           .filter(file -> !file.key().value().endsWith("/")) // folder markers
           .forEach(file -> (file.file().link() ? links : versions).add(file.in(option.bucket())));

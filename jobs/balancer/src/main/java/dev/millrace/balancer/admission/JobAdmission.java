@@ -29,6 +29,7 @@ import dev.millrace.model.image.ImageInfo;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.JobSources;
+import dev.millrace.net.OutputFolder;
 import dev.millrace.program.Call;
 import dev.millrace.program.Combine;
 import dev.millrace.program.InputLayout;
@@ -61,9 +62,6 @@ public final class JobAdmission {
   /// The maximum total size of a job's labels and keys in UTF-8 bytes. The job must fit into one
   /// entry of the catalog's log.
   static final long MAX_TEXT_BYTES = 8 * ByteUnits.MIB;
-
-  /// The number of concurrent input lookups in a cluster, where each query waits for the masters.
-  private static final int LOOKUPS_AT_ONCE = 32;
 
   private final Catalog catalog;
   private final boolean inCluster;
@@ -413,7 +411,7 @@ public final class JobAdmission {
 
   private <T> Stream<T> lookUp(List<ObjectRef> inputs, Function<ObjectRef, T> query) {
     return inCluster && inputs.size() > 1
-        ? inputs.stream().gather(Gatherers.mapConcurrent(LOOKUPS_AT_ONCE, query))
+        ? inputs.stream().gather(Gatherers.mapConcurrent(OutputFolder.LOOKUPS_AT_ONCE, query))
         : inputs.stream().map(query);
   }
 

@@ -1,6 +1,5 @@
 package dev.millrace.balancer.admission;
 
-import dev.millrace.base.Failures;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
@@ -47,7 +46,8 @@ record OutputAdmission(Catalog catalog) {
       var output =
           ObjectRef.current(
               request.outputBucket().orElseThrow(), request.outputKey().orElseThrow());
-      if (find(new CatalogQuery.GetVersion(output)).orElse(null) instanceof StoredVersion file
+      if (catalog.find(new CatalogQuery.GetVersion(output)).orElse(null)
+              instanceof StoredVersion file
           && policy.conflictsWith(file, this::policyOf)) {
         throw policy.refusal(List.of(file));
       }
@@ -65,10 +65,8 @@ record OutputAdmission(Catalog catalog) {
   }
 
   private Optional<Overwrite> policyOf(JobId job) {
-    return find(new CatalogQuery.GetJob(job)).flatMap(found -> found.spec().options().overwrite());
-  }
-
-  private <R> Optional<R> find(CatalogQuery<R> query) {
-    return Failures.emptyOn(Failures.USER_ERRORS, () -> catalog.query(query));
+    return catalog
+        .find(new CatalogQuery.GetJob(job))
+        .flatMap(found -> found.spec().options().overwrite());
   }
 }

@@ -13,7 +13,6 @@ import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.SymbolicLinks;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.wire.task.ResultKey;
 import java.util.ArrayList;
@@ -68,7 +67,7 @@ final class Prefixes {
   private List<Listed> matches(PrefixInput prefix, boolean includeFolderMarkers) {
     List<Listed> matches =
         ListRequest.all(prefix.bucket(), prefix.prefix())
-            .entries(request -> catalog.query(new CatalogQuery.ListObjects(request)))
+            .entries(catalog::list)
             .filter(it -> prefix.only().isEmpty() || prefix.only().get().selects(it.key().value()))
             .filter(it -> includeFolderMarkers || !it.folderMarker())
             .limit(maxInputs + 1L)

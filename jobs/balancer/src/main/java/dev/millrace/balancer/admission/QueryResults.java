@@ -1,7 +1,5 @@
 package dev.millrace.balancer.admission;
 
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobSpec;
@@ -10,7 +8,6 @@ import dev.millrace.model.OutputSourceMetadata;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Stored;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -52,15 +49,12 @@ final class QueryResults {
 
   /// Returns the job that computed a result, if it is a query.
   private Optional<JobSpec> query(JobId producer) {
-    return job(producer)
+    return catalog
+        .findJob(producer)
         .filter(job -> job.spec().program().isQuery())
-        .map(job -> job.provenance().flatMap(Provenance::reusedFrom).flatMap(this::job).orElse(job))
+        .map(job ->
+            job.provenance().flatMap(Provenance::reusedFrom).flatMap(catalog::findJob).orElse(job))
         .map(Job::spec);
-  }
-
-  private Optional<Job> job(JobId id) {
-    return Failures.emptyOn(
-        ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)));
   }
 
   /// Returns the argument for [dev.millrace.program.Call#checkQueryResults].

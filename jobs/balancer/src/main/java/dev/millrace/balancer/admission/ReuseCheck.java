@@ -1,7 +1,5 @@
 package dev.millrace.balancer.admission;
 
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobNotes;
@@ -69,9 +67,12 @@ public record ReuseCheck(Catalog catalog) {
       return true;
     }
     // If the earlier job itself reused a result, check the job that actually computed it.
-    return job(earlier)
-        .flatMap(
-            job -> job.reusedFrom().isPresent() ? job(job.reusedFrom().get()) : Optional.of(job))
+    return catalog
+        .findJob(earlier)
+        .flatMap(job ->
+            job.reusedFrom().isPresent()
+                ? catalog.findJob(job.reusedFrom().get())
+                : Optional.of(job))
         .filter(job ->
             job.spec().options().requiredSandbox().sharesResultsWith(options.requiredSandbox()))
         .flatMap(this::notes)
@@ -89,10 +90,5 @@ public record ReuseCheck(Catalog catalog) {
     // those.
     List<TaskResult> tasks = CatalogQuery.GetTasks.all(catalog::query, job.id()).toList();
     return tasks.isEmpty() ? Optional.empty() : Optional.of(notesToPublish(tasks, List.of()));
-  }
-
-  private Optional<Job> job(JobId id) {
-    return Failures.emptyOn(
-        ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)));
   }
 }

@@ -22,6 +22,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.task.Resources;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.JobSources;
+import dev.millrace.net.OutputFolder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -42,7 +43,6 @@ import java.util.stream.Stream;
 ///
 /// @param programs is used here only for the cores and memory that the workers report
 record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluster) {
-  private static final int LOOKUPS_AT_ONCE = 32;
 
   /// The maximum number of command-line words that are looked up as files.
   private static final int MAX_WORDS = 64;
@@ -258,7 +258,7 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
   /// queries run concurrently.
   private <S, T> Stream<T> lookUp(Stream<S> subjects, Function<S, T> query) {
     return inCluster
-        ? subjects.gather(Gatherers.mapConcurrent(LOOKUPS_AT_ONCE, query))
+        ? subjects.gather(Gatherers.mapConcurrent(OutputFolder.LOOKUPS_AT_ONCE, query))
         : subjects.map(query);
   }
 

@@ -49,10 +49,7 @@ public record ColumnarCopyCleanup(Catalog catalog, long maxBytes) {
   private List<Listed> newestFirst() {
     var all =
         new CatalogQuery.ListObjects(ListRequest.all(BucketName.PIECES, ColumnarCopies.PREFIX));
-    return Failures.emptyOn(Failures.USER_ERRORS, () -> catalog.query(all))
-        .map(ListPage::entries)
-        .orElse(List.of())
-        .stream()
+    return catalog.find(all).map(ListPage::entries).orElse(List.of()).stream()
         .sorted(Comparator.comparingLong(Listed::storedMillis).reversed())
         .toList();
   }

@@ -3,10 +3,9 @@ package dev.millrace.balancer.reuse;
 import dev.millrace.balancer.admission.JobAdmission.Admitted;
 import dev.millrace.balancer.admission.ReuseCheck;
 import dev.millrace.base.Bytes;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.Content;
+import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.Manifest;
@@ -66,7 +65,7 @@ public final class PartialReuse {
                     new CatalogQuery.FindReusableJobs(kin, last.map(it -> it.job().id()))))
             .toList();
     for (ReusableJob earlier : candidates) {
-      Optional<JobSpec> spec = spec(earlier.job().id());
+      Optional<JobSpec> spec = catalog.findJob(earlier.job().id()).map(Job::spec);
       if (spec.isEmpty()) {
         continue; // The job has been removed since the search.
       }
@@ -95,12 +94,6 @@ public final class PartialReuse {
   private boolean hasAllCopies(Admitted job, ReusableJob earlier) {
     Bucket target = catalog.query(new CatalogQuery.GetBucket(job.spec().outputBucket()));
     return store.hasAllCopies().test(earlier.answer().stored().content(), target.policy());
-  }
-
-  /// Returns a job's specification with its inputs, or empty if the job was removed.
-  private Optional<JobSpec> spec(JobId id) {
-    return Failures.emptyOn(
-        ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)).spec());
   }
 
   /// Returns the manifest of the earlier job's result, which lists the stored byte ranges (extents)

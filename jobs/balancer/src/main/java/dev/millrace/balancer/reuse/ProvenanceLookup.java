@@ -1,7 +1,6 @@
 package dev.millrace.balancer.reuse;
 
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Explanation;
@@ -70,7 +69,7 @@ public final class ProvenanceLookup {
   /// Returns the job that computed a job's result: the job whose result it reused, if that record
   /// still exists, or else the job itself.
   private Job computingJob(Job job) {
-    return job.reusedFrom().flatMap(this::find).orElse(job);
+    return job.reusedFrom().flatMap(catalog::findJob).orElse(job);
   }
 
   /// Returns the size of an input version, or empty if that version no longer exists.
@@ -103,15 +102,9 @@ public final class ProvenanceLookup {
       Optional<JobId> next = fullyReusedFrom.or(from.get()::tookFrom);
       next.ifPresent(
           id -> ancestors.add(new Explanation.Ancestor(id, fullyReusedFrom.isPresent())));
-      from = next.flatMap(this::find).flatMap(Job::provenance);
+      from = next.flatMap(catalog::findJob).flatMap(Job::provenance);
     }
     return ancestors;
-  }
-
-  /// Returns a job, or empty if its record has been removed from the catalog.
-  private Optional<Job> find(JobId id) {
-    return Failures.emptyOn(
-        ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)));
   }
 
   /// Returns a request that reruns a job on the same input versions. The request has no output

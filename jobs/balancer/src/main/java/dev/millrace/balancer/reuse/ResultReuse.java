@@ -5,8 +5,6 @@ import dev.millrace.balancer.admission.ReuseCheck;
 import dev.millrace.balancer.outputs.OtherResults;
 import dev.millrace.balancer.run.JobViews;
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
-import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Retry;
 import dev.millrace.base.Waits;
@@ -18,9 +16,7 @@ import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobNotes;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobVersions;
-import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
-import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Provenance;
@@ -117,8 +113,7 @@ public final class ResultReuse {
   }
 
   private Optional<Provenance> provenance(JobId id) {
-    return Failures.emptyOn(ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)))
-        .flatMap(Job::provenance);
+    return catalog.findJob(id).flatMap(Job::provenance);
   }
 
   /// Whether a recorded result can be reused in a bucket. A result that is lost, or has too few
@@ -159,23 +154,18 @@ public final class ResultReuse {
     }
     Set<VersionId> unseen = new HashSet<>(result.versions());
     for (Bucket bucket : CatalogQuery.ListBuckets.all(catalog::query).toList()) {
-      Optional<ListRequest> next =
-          Optional.of(
-              new ListRequest(
-                  bucket.name(),
-                  result.prefix() + "/",
-                  /* delimiter= */ "",
-                  /* allVersions= */ true,
-                  /* after= */ Optional.empty(),
-                  Limits.PAGE_ENTRIES));
-      while (next.isPresent() && !unseen.isEmpty()) {
-        ListPage page = catalog.query(new CatalogQuery.ListObjects(next.get()));
-        for (Listed file : page.entries()) {
-          if (unseen.remove(file.version()) && losses.anyLostIn(file.in(bucket.name()), catalog)) {
-            return true;
-          }
-        }
-        next = page.next().map(next.get()::from);
+      if (unseen.isEmpty()) {
+        break;
+      }
+      boolean lost =
+          ListRequest.versions(bucket.name(), result.prefix() + "/")
+              .entries(catalog::list)
+              .takeWhile(_ -> !unseen.isEmpty())
+              .anyMatch(file ->
+                  unseen.remove(file.version())
+                      && losses.anyLostIn(file.in(bucket.name()), catalog));
+      if (lost) {
+        return true;
       }
     }
     return false;

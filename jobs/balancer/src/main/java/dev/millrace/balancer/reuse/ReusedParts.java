@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Function;
 
 /// The parts of an earlier job's result that a new job with the same program and arguments can
@@ -276,7 +275,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
               new TaskId(/* stage= */ 0, firstTask + moved.size()),
               offset,
               piece.inputBytes(),
-              new Manifest(extents, Optional.empty(), OptionalLong.empty()),
+              Manifest.of(extents),
               piece.counters(),
               call.stateForShiftedInputs(piece.state(), input - group.firstInput()).orElseThrow(),
               piece.node(),

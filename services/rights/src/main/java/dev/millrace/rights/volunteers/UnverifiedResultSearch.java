@@ -4,8 +4,6 @@ import static dev.millrace.rights.volunteers.UncheckedJobs.INDEX;
 import static dev.millrace.rights.volunteers.UncheckedJobs.SOURCES;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.base.ShellWords;
 import dev.millrace.base.Text;
 import dev.millrace.model.JobId;
@@ -249,8 +247,6 @@ public final class UnverifiedResultSearch {
   }
 
   private boolean isForgotten(JobId job) {
-    return Failures.emptyOn(
-            ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(job)))
-        .isEmpty();
+    return catalog.findJob(job).isEmpty();
   }
 }
