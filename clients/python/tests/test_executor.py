@@ -10,6 +10,7 @@ import functools
 import glob
 import gzip
 import importlib
+import importlib.util
 import io
 import logging
 import multiprocessing
@@ -74,6 +75,24 @@ def test_short_calls_share_runs_and_come_back_in_order(mr: millrace.Client) -> N
     assert len({run for _, run in results}) < 200
     with pytest.raises(RuntimeError, match="after shutdown"):
         executor.submit(add, 1, 2)
+
+
+@pytest.mark.parametrize(("call_seconds", "runs"), [(0.001, 1), (0.05, 8), (1, 50)])
+def test_calls_spread_only_in_runs_that_repay_their_start(mr: millrace.Client, call_seconds: float, runs: int) -> None:
+    queue = _packing.Queue(_packing.Timing(1, call_seconds), shares_jobs=True)
+    queue.add(_calls.prepare(mr._http, abs, [((index,), {}) for index in range(100)], set())[1])
+    assert len(queue.take(slots=8, seconds=2, now=0, idle=True)) == runs
+
+
+@pytest.mark.parametrize(("magic", "suffix"), [(importlib.util.MAGIC_NUMBER, ".pyc"), (b"\0\0\r\n", ".py")])
+def test_the_runner_starts_from_bytecode_of_the_same_python_or_else_from_source(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, magic: bytes, suffix: str
+) -> None:
+    with monkeypatch.context() as patch:
+        patch.setattr(importlib.util, "MAGIC_NUMBER", magic)
+        (tmp_path / "runner").write_bytes(_calls.runner.__wrapped__().content or b"")
+    code = "import sys; sys.path.insert(0, 'runner'); from _millrace import _runner; print(_runner.__file__)"
+    assert subprocess.check_output([sys.executable, "-c", code], cwd=tmp_path, text=True).endswith(f"_runner{suffix}\n")
 
 
 def test_only_the_calls_of_a_chunk_share_a_process(mr: millrace.Client, place: str, tmp_path: Path) -> None:

@@ -4,8 +4,10 @@ import contextlib
 import dataclasses
 import enum
 import functools
+import importlib.util
 import io
 import itertools
+import marshal
 import numbers
 import os
 import pickle
@@ -268,8 +270,16 @@ def runner() -> Payload:
     library = (file for file in resources.files("cloudpickle").iterdir() if file.name.endswith(".py"))
     files = {f"cloudpickle/{file.name}": file for file in library}
     files |= {f"_millrace/{name}": resources.files(__package__).joinpath(name) for name in _RUNNER_FILES}
-    start = {"_millrace/__init__.py": b"", "__main__.py": b"from _millrace._runner import main\nmain()\n"}
-    return Payload.of_files([*start.items(), *((name, file.read_bytes()) for name, file in files.items())])
+    sources = {"_millrace/__init__.py": b"", "__main__.py": b"from _millrace._runner import main\nmain()\n"}
+    sources |= {name: file.read_bytes() for name, file in files.items()}
+    compiled = {f"{name}c": _bytecode(name, source) for name, source in sources.items()}
+    return Payload.of_files((sources | compiled).items())
+
+
+def _bytecode(name: str, source: bytes) -> bytes:
+    """An unchecked .pyc file (PEP 552), which saves each run from compiling. Other versions of Python ignore it."""
+    header = importlib.util.MAGIC_NUMBER + (1).to_bytes(4, "little") + importlib.util.source_hash(source)
+    return header + marshal.dumps(compile(source, name, "exec", dont_inherit=True, optimize=0))
 
 
 class Batch:

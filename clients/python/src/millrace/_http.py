@@ -88,11 +88,12 @@ class Http:
         self.fingerprint = fingerprint
         self.closed = False
         self._has_answered = False
+        address = urllib.parse.urlsplit(server)
         # A proxy of the environment must not see a token that travels in clear on loopback.
-        direct = _is_loopback(urllib.parse.urlsplit(server).hostname or "")
+        direct = _is_loopback(address.hostname or "")
         self._clients = PerProcess(
             lambda: httpx.Client(
-                verify=_tls.context(fingerprint),
+                verify=_tls.context(fingerprint, plain_http=address.scheme == "http"),
                 timeout=_TIMEOUT,
                 limits=_LIMITS,
                 trust_env=not direct,

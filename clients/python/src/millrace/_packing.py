@@ -16,6 +16,8 @@ TRIAL_SECONDS = 5.0
 _TRIAL_SECONDS_PER_FILE = 0.005
 # Calls are packed into runs of about this length, beside which the start of Python costs little.
 RUN_SECONDS = 2.0
+# Calls are spread over idle slots only in runs that last at least as long as the start of Python.
+_MIN_RUN_SECONDS = 0.1
 
 _RUN_BYTES = 4 << 20
 # A server lists the first 2,000 attempts of a job, and ships 256 files with it.
@@ -95,8 +97,9 @@ class Queue:
             return []
         size, room = 1, _JOB_RUNS if self._shares_jobs else 1
         if self.timing.calls:
-            count = math.ceil(len(self.calls) * self.timing.seconds / self.timing.calls / seconds)
-            size = math.ceil(len(self.calls) / max(count, slots, TRIAL_CALLS))
+            total_seconds = len(self.calls) * self.timing.seconds / self.timing.calls
+            spread = min(max(slots, TRIAL_CALLS), math.ceil(total_seconds / _MIN_RUN_SECONDS))
+            size = math.ceil(len(self.calls) / max(math.ceil(total_seconds / seconds), spread, 1))
         elif self._shares_jobs and any(call.files == first.files for call in self.calls[1:3]):
             if now < self._trial_end and not idle:
                 return []

@@ -10,9 +10,14 @@ import certifi
 from ._errors import MillraceError
 
 
-def context(fingerprint: str | None) -> ssl.SSLContext:
-    """Accepts only the certificate with this SHA-256, or without one those of the usual authorities."""
+def context(fingerprint: str | None, plain_http: bool = False) -> ssl.SSLContext:
+    """Accepts only the certificate with this SHA-256, or without one those of the usual authorities.
+
+    Loading the authorities is slow, so the unused context of a `plain_http` server has none.
+    """
     if fingerprint is None:
+        if plain_http:
+            return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         usual = ssl.create_default_context()
         usual.load_verify_locations(certifi.where())
         return usual
