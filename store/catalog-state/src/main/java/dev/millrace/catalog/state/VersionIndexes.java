@@ -127,15 +127,20 @@ final class VersionIndexes {
           });
     }
     write.run();
-    indexed(bucketId, version)
-        .ifPresent(file -> count(bucketId, file, new References(added ? 1 : -1, 0)));
-    if (changesCurrent) {
-      (added ? indexed(bucketId, version) : currentFile(bucketId, version))
-          .ifPresent(file -> {
-            count(bucketId, file, new References(0, 1));
-            folders.fileAppeared(bucketId, file);
-          });
+    if (added) {
+      indexed(bucketId, version).ifPresent(file -> countAsCurrent(bucketId, file, 1));
+      return;
     }
+    indexed(bucketId, version).ifPresent(file -> count(bucketId, file, new References(-1, 0)));
+    if (changesCurrent) {
+      currentFile(bucketId, version).ifPresent(file -> countAsCurrent(bucketId, file, 0));
+    }
+  }
+
+  /// @param addedVersions 1 for a new version, and 0 for an older one that is current again
+  private void countAsCurrent(long bucketId, StoredVersion file, int addedVersions) {
+    count(bucketId, file, new References(addedVersions, 1));
+    folders.fileAppeared(bucketId, file);
   }
 
   /// Updates the indexes for a version whose bytes have been rewritten to other chunks.
