@@ -63,7 +63,7 @@ public record ListRequest(
 
   /// Returns this page and all later ones. The first is fetched at once, and the others on demand.
   public Stream<ListPage> pages(Function<ListRequest, ListPage> list) {
-    return Page.chain(list.apply(this), page -> page.next().map(this::from).map(list));
+    return Pages.chain(list.apply(this), page -> page.next().map(this::from).map(list));
   }
 
   /// The entries of all [#pages].

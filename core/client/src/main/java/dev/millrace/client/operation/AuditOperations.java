@@ -1,5 +1,6 @@
 package dev.millrace.client.operation;
 
+import dev.millrace.model.Pages;
 import static dev.millrace.client.access.Permission.ADMINISTRATOR;
 
 import dev.millrace.model.JobId;
@@ -155,7 +156,7 @@ public final class AuditOperations {
   /// Returns the entries of all pages. The first page is read immediately, and the others when they
   /// are needed.
   public static Stream<AuditEntry> entries(ReadAudit request, Function<ReadAudit, AuditPage> read) {
-    return Page.chain(read.apply(request), page -> request.following(page).map(read))
+    return Pages.chain(read.apply(request), page -> request.following(page).map(read))
         .flatMap(page -> page.entries().stream());
   }
 

@@ -38,13 +38,7 @@ public record Page<E>(List<E> entries, boolean last) {
         .flatMap(page -> page.entries.stream());
   }
 
-  /// Returns a page of any kind and all that follow it. Each is read when the stream reaches it.
-  ///
-  /// @param next reads the page after the given one, or returns empty after the last
-  public static <P> Stream<P> chain(P first, Function<P, Optional<P>> next) {
-    return Stream.iterate(Optional.of(first), Optional::isPresent, page -> page.flatMap(next))
-        .map(Optional::orElseThrow);
-  }
+
 
   /// Returns the first entries of a stream as a page. One extra entry is consumed to find out
   /// whether more follow.

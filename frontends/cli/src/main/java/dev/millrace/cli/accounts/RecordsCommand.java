@@ -1,5 +1,6 @@
 package dev.millrace.cli.accounts;
 
+import dev.millrace.model.Pages;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
@@ -37,7 +38,7 @@ public final class RecordsCommand implements Command {
     String kind = arguments.word(1);
     Rows first = page(kind, Optional.empty(), session);
     Stream<Map<String, Object>> rows =
-        Page.chain(first, last -> last.next().map(after -> page(kind, Optional.of(after), session)))
+        Pages.chain(first, last -> last.next().map(after -> page(kind, Optional.of(after), session)))
             .flatMap(page -> page.rows().stream());
     if (csv) {
       session.line(String.join(",", first.columns()));

@@ -1,5 +1,6 @@
 package dev.millrace.cli.accounts;
 
+import dev.millrace.model.Pages;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
@@ -176,7 +177,7 @@ public final class ShareCommand implements Command {
     Function<Optional<String>, Links> read =
         after -> session.call(LinkOperations.LIST_LINKS, new ListLinks(all, after));
     List<Link> links =
-        Page.chain(read.apply(Optional.empty()), page -> page.next().map(Optional::of).map(read))
+        Pages.chain(read.apply(Optional.empty()), page -> page.next().map(Optional::of).map(read))
             .flatMap(page -> page.links().stream())
             .toList();
     // For an upload link, DOWNLOADS shows the number of uploads instead. The list of all accounts'

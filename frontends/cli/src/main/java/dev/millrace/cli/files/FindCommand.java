@@ -1,5 +1,6 @@
 package dev.millrace.cli.files;
 
+import dev.millrace.model.Pages;
 import static dev.millrace.base.MillraceException.invalid;
 
 import dev.millrace.base.ErrorCode;
@@ -78,7 +79,7 @@ public final class FindCommand implements Command {
             arguments.flag("--deleted") ? Optional.of(true) : Optional.empty());
     Function<Find, Found> search = searchOf(arguments, session);
     Stream<Found> pages =
-        Page.chain(
+        Pages.chain(
             search.apply(find),
             page ->
                 page.next()
