@@ -273,20 +273,13 @@ public interface Jobs {
   /// Explains how a job's result was produced. Fails with NO_SUCH_JOB.
   ///
   /// @param mostInputs the maximum number of inputs to list. Each costs a lookup
-  Explanation explain(JobId id, int mostInputs);
+  default Explanation explain(JobId id, int mostInputs) {
+    return explain(id, /* firstInput= */ 0, mostInputs);
+  }
 
   /// Explains how a job's result was produced, listing its inputs from the zero-based index
   /// `firstInput` on.
-  default Explanation explain(JobId id, int firstInput, int mostInputs) {
-    Explanation all = explain(id, Math.clamp((long) firstInput + mostInputs, 0, Integer.MAX_VALUE));
-    return new Explanation(
-        all.job(),
-        all.computed(),
-        all.inputCount(),
-        all.inputs().stream().skip(firstInput).toList(),
-        all.ancestors(),
-        all.inputFolder());
-  }
+  Explanation explain(JobId id, int firstInput, int mostInputs);
 
   /// Reruns a job over the same input versions, without reuse ([JobRequest.Reuse#APART]). The
   /// result is kept in `.results` for 7 days. Fails with NO_SUCH_JOB, with NO_SUCH_VERSION if an
@@ -294,19 +287,15 @@ public interface Jobs {
   JobProgress again(JobId id);
 
   /// Returns all jobs, newest first. To avoid holding them all in memory, use [#stream].
-  List<JobProgress> list();
+  default List<JobProgress> list() {
+    return stream(JobFilter.ALL).toList();
+  }
 
   /// A page of the selected jobs, newest first.
   ///
   /// @param before the last job of the page before
   /// @param limit 1 to 1,000
-  default Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
-    return Page.first(
-        list().stream()
-            .filter(one -> filter.matches(one.job().spec(), one.job().state()))
-            .filter(one -> before.isEmpty() || one.job().id().compareTo(before.get()) < 0),
-        limit);
-  }
+  Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit);
 
   /// The selected jobs, newest first. The stream reads one page at a time.
   default Stream<JobProgress> stream(JobFilter filter) {

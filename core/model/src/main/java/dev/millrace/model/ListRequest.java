@@ -2,7 +2,6 @@ package dev.millrace.model;
 
 import dev.millrace.base.Check;
 import dev.millrace.base.Limits;
-import dev.millrace.model.catalog.Page;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;

@@ -16,6 +16,7 @@ import dev.millrace.client.Jobs.PrefixInput;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobFiles;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
@@ -36,6 +37,7 @@ import dev.millrace.model.TaskId;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VolunteerWork;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
 import dev.millrace.model.task.RunningTask;
@@ -405,11 +407,11 @@ public final class MemoryJobs implements Jobs {
   }
 
   @Override
-  public synchronized Explanation explain(JobId id, int mostInputs) {
+  public synchronized Explanation explain(JobId id, int firstInput, int mostInputs) {
     JobInfo job = progress(id).job();
     JobSpec spec = spec(id);
     List<Explanation.Input> inputs = new ArrayList<>();
-    for (int i = 0; i < Math.min(mostInputs, spec.inputs().size()); i++) {
+    for (int i = firstInput; i < spec.inputs().size() && inputs.size() < mostInputs; i++) {
       ObjectRef ref = spec.inputs().get(i);
       Optional<Long> size;
       try {
@@ -444,6 +446,15 @@ public final class MemoryJobs implements Jobs {
   @Override
   public synchronized List<JobProgress> list() {
     return List.copyOf(jobs);
+  }
+
+  @Override
+  public Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
+    return Page.first(
+        list().stream()
+            .filter(one -> filter.matches(one.job().spec(), one.job().state()))
+            .filter(one -> before.isEmpty() || one.job().id().compareTo(before.get()) < 0),
+        limit);
   }
 
   @Override

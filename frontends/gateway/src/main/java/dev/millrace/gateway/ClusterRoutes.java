@@ -12,7 +12,7 @@ import dev.millrace.client.api.AdminOperations.ListedMonitor;
 import dev.millrace.client.api.AdminOperations.Monitors;
 import dev.millrace.client.api.AdminOperations.Tokens;
 import dev.millrace.client.api.AdminOperations.Upgraded;
-import dev.millrace.client.api.ClusterView;
+import dev.millrace.client.api.ClusterReport;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ListJson;
 import dev.millrace.gateway.schema.FileSchemas;
@@ -27,7 +27,7 @@ import java.util.Set;
 final class ClusterRoutes {
   static final List<GroupRoute<ClusterAdmin>> ROUTES =
       List.of(
-          route(AdminOperations.STATUS, (cluster, _) -> ClusterView.of(cluster.status())),
+          route(AdminOperations.STATUS, (cluster, _) -> ClusterReport.of(cluster.status())),
           RouteSchema.of(
                   "set-policy", "PUT /cluster/policies/{bucket}", "Sets a bucket's storage policy")
               .takes(FileSchemas.NewPolicy.class)

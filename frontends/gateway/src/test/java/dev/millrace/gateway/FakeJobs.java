@@ -12,6 +12,7 @@ import dev.millrace.client.Jobs;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobFiles;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
@@ -26,6 +27,7 @@ import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VolunteerWork;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
@@ -248,24 +250,26 @@ final class FakeJobs implements Jobs {
   }
 
   @Override
-  public synchronized Explanation explain(JobId id, int mostInputs) {
+  public synchronized Explanation explain(JobId id, int firstInput, int mostInputs) {
     JobInfo job = progress(id).job();
     return new Explanation(
         job,
         job,
         3,
-        List.of(
-            new Explanation.Input(
-                new ObjectRef(
-                    new BucketName("box"),
-                    new ObjectKey("in"),
-                    Optional.of(new VersionId(new Id128(5, 7)))),
-                "first " + mostInputs,
-                Optional.of(12L)),
-            new Explanation.Input(
-                ObjectRef.current(new BucketName("box"), new ObjectKey("gone")),
-                "",
-                Optional.empty())),
+        Stream.of(
+                new Explanation.Input(
+                    new ObjectRef(
+                        new BucketName("box"),
+                        new ObjectKey("in"),
+                        Optional.of(new VersionId(new Id128(5, 7)))),
+                    "first " + mostInputs,
+                    Optional.of(12L)),
+                new Explanation.Input(
+                    ObjectRef.current(new BucketName("box"), new ObjectKey("gone")),
+                    "",
+                    Optional.empty()))
+            .skip(firstInput)
+            .toList(),
         List.of(new Explanation.Ancestor(id, true), new Explanation.Ancestor(id, false)),
         Optional.empty());
   }
@@ -278,6 +282,15 @@ final class FakeJobs implements Jobs {
   @Override
   public synchronized List<JobProgress> list() {
     return jobs.keySet().stream().map(this::progress).toList().reversed();
+  }
+
+  @Override
+  public Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
+    return Page.first(
+        list().stream()
+            .filter(one -> filter.matches(one.job().spec(), one.job().state()))
+            .filter(one -> before.isEmpty() || one.job().id().compareTo(before.get()) < 0),
+        limit);
   }
 
   @Override

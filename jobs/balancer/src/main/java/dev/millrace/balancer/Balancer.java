@@ -399,11 +399,6 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   }
 
   @Override
-  public Explanation explain(JobId id, int mostInputs) {
-    return explain(id, 0, mostInputs);
-  }
-
-  @Override
   public Explanation explain(JobId id, int firstInput, int mostInputs) {
     return provenanceLookup.explain(id, firstInput, mostInputs);
   }
@@ -416,11 +411,6 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   @Override
   public JobProgress again(JobId earlier, JobId id) {
     return submit(id, provenanceLookup.rerunRequest(earlier));
-  }
-
-  @Override
-  public List<JobProgress> list() {
-    return stream(JobFilter.ALL).toList();
   }
 
   @Override

@@ -236,10 +236,6 @@ public final class Home implements AutoCloseable {
     write(Math.max(format, CLUSTER_FORMAT), /* clusterMember= */ true);
   }
 
-  int format() {
-    return format;
-  }
-
   /// Records the catalog's data format version in the home, so that older releases reject the home.
   /// If the disk is full, this is left to a later call, because deleting files must still work.
   ///

@@ -4,12 +4,14 @@ import dev.millrace.base.Id128;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskId;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
@@ -99,7 +101,7 @@ final class FakeScheduler implements Jobs {
   }
 
   @Override
-  public Explanation explain(JobId id, int count) {
+  public Explanation explain(JobId id, int first, int count) {
     throw unused();
   }
 
@@ -109,7 +111,7 @@ final class FakeScheduler implements Jobs {
   }
 
   @Override
-  public List<JobProgress> list() {
+  public Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
     throw unused();
   }
 

@@ -224,12 +224,12 @@ public final class AdminOperations {
           AcceptedLevel.class,
           "Accepts a lower sandbox level on the node that handles the request");
 
-  public static final Operation<None, ClusterView> STATUS =
+  public static final Operation<None, ClusterReport> STATUS =
       declare(
           "get-cluster",
           "GET /cluster",
           None.class,
-          ClusterView.class,
+          ClusterReport.class,
           "Shows the nodes, the masters and the problems, or {} on a standalone node");
   public static final Operation<None, Monitors> LIST_MONITORS =
       declare(

@@ -1,10 +1,9 @@
 package dev.millrace.client.operation;
 
-import dev.millrace.model.Pages;
 import static dev.millrace.client.access.Permission.ADMINISTRATOR;
 
 import dev.millrace.model.JobId;
-import dev.millrace.model.catalog.Page;
+import dev.millrace.model.Pages;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

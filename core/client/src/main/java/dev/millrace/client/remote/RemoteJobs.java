@@ -113,11 +113,6 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
   }
 
   @Override
-  public Explanation explain(JobId id, int maxInputs) {
-    return explain(id, 0, maxInputs);
-  }
-
-  @Override
   public Explanation explain(JobId id, int firstInput, int maxInputs) {
     Target target =
         job(id)
@@ -130,11 +125,6 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
   @Override
   public JobProgress again(JobId id) {
     return JobJson.progress(api.json(Call.of("POST", job(id).segment("again"))));
-  }
-
-  @Override
-  public List<JobProgress> list() {
-    return api.json(Call.of("GET", jobs())).objects("jobs", JobJson::progress);
   }
 
   @Override

@@ -38,8 +38,6 @@ public record Page<E>(List<E> entries, boolean last) {
         .flatMap(page -> page.entries.stream());
   }
 
-
-
   /// Returns the first entries of a stream as a page. One extra entry is consumed to find out
   /// whether more follow.
   ///

@@ -1,6 +1,5 @@
 package dev.millrace.cli.accounts;
 
-import dev.millrace.model.Pages;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
@@ -10,7 +9,7 @@ import dev.millrace.client.operation.AuditOperations;
 import dev.millrace.client.operation.AuditOperations.Export;
 import dev.millrace.client.operation.AuditOperations.Rows;
 import dev.millrace.client.operation.RecordCsv;
-import dev.millrace.model.catalog.Page;
+import dev.millrace.model.Pages;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -38,7 +37,8 @@ public final class RecordsCommand implements Command {
     String kind = arguments.word(1);
     Rows first = page(kind, Optional.empty(), session);
     Stream<Map<String, Object>> rows =
-        Pages.chain(first, last -> last.next().map(after -> page(kind, Optional.of(after), session)))
+        Pages.chain(
+                first, last -> last.next().map(after -> page(kind, Optional.of(after), session)))
             .flatMap(page -> page.rows().stream());
     if (csv) {
       session.line(String.join(",", first.columns()));

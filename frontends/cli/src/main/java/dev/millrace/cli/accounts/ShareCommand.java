@@ -1,6 +1,5 @@
 package dev.millrace.cli.accounts;
 
-import dev.millrace.model.Pages;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
@@ -23,8 +22,8 @@ import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.http.Hosts;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
+import dev.millrace.model.Pages;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.catalog.Page;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

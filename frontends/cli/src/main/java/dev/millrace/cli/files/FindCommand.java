@@ -1,6 +1,5 @@
 package dev.millrace.cli.files;
 
-import dev.millrace.model.Pages;
 import static dev.millrace.base.MillraceException.invalid;
 
 import dev.millrace.base.ErrorCode;
@@ -23,7 +22,7 @@ import dev.millrace.client.operation.RecordJson;
 import dev.millrace.client.operation.SnapshotFileOperations;
 import dev.millrace.client.operation.SnapshotFileOperations.OfSnapshotFolder;
 import dev.millrace.client.operation.SnapshotFileOperations.SnapshotFolder;
-import dev.millrace.model.catalog.Page;
+import dev.millrace.model.Pages;
 import dev.millrace.model.search.FileKind;
 import java.time.Instant;
 import java.util.Optional;

@@ -12,9 +12,11 @@ import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Right;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
 import dev.millrace.model.task.Resources;
@@ -23,6 +25,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -140,7 +143,7 @@ final class LimitedJobs implements Jobs {
   }
 
   @Override
-  public Explanation explain(JobId id, int mostInputs) {
+  public Explanation explain(JobId id, int firstInput, int mostInputs) {
     throw accessDenied();
   }
 
@@ -160,7 +163,7 @@ final class LimitedJobs implements Jobs {
   }
 
   @Override
-  public List<JobProgress> list() {
+  public Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
     throw accessDenied();
   }
 

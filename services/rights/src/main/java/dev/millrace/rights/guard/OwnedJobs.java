@@ -248,18 +248,8 @@ final class OwnedJobs implements Jobs {
   }
 
   @Override
-  public Explanation explain(JobId id, int mostInputs) {
-    return jobs.explain(id, mostInputs);
-  }
-
-  @Override
   public Explanation explain(JobId id, int firstInput, int mostInputs) {
     return jobs.explain(id, firstInput, mostInputs);
-  }
-
-  @Override
-  public List<JobProgress> list() {
-    return jobs.list();
   }
 
   @Override

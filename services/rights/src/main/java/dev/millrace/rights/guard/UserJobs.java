@@ -237,13 +237,6 @@ final class UserJobs implements Jobs {
         page.usage());
   }
 
-  /// Explains one of the user's jobs. Any other job that the explanation mentions also belongs to
-  /// this user, because results are reused only for their owner.
-  @Override
-  public Explanation explain(JobId id, int mostInputs) {
-    return explain(id, /* firstInput= */ 0, mostInputs);
-  }
-
   @Override
   public Explanation explain(JobId id, int firstInput, int mostInputs) {
     Explanation from = jobs.explain(requireOwnedByCaller(id), firstInput, mostInputs);
@@ -311,11 +304,6 @@ final class UserJobs implements Jobs {
       throw AccessErrors.forAdministrators("the files of job " + id);
     }
     return from.job().spec();
-  }
-
-  @Override
-  public List<JobProgress> list() {
-    return stream(JobFilter.ALL).toList();
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.PrimaryJobs;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
@@ -20,6 +21,7 @@ import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.TaskId;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
@@ -156,7 +158,7 @@ public final class FakeJobs implements PrimaryJobs {
   }
 
   @Override
-  public Explanation explain(JobId id, int mostInputs) {
+  public Explanation explain(JobId id, int firstInput, int mostInputs) {
     JobInfo job = job(id);
     List<ObjectRef> inputs = inputsByJob.getOrDefault(id, List.of());
     return new Explanation(
@@ -164,6 +166,7 @@ public final class FakeJobs implements PrimaryJobs {
         job,
         inputs.size(),
         inputs.stream()
+            .skip(firstInput)
             .limit(mostInputs)
             .map(it -> new Explanation.Input(it, it.key().value(), Optional.of(1L)))
             .toList(),
@@ -184,6 +187,15 @@ public final class FakeJobs implements PrimaryJobs {
   @Override
   public List<JobProgress> list() {
     return jobs.keySet().stream().map(this::progress).toList();
+  }
+
+  @Override
+  public Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
+    return Page.first(
+        list().stream()
+            .filter(one -> filter.matches(one.job().spec(), one.job().state()))
+            .filter(one -> before.isEmpty() || one.job().id().compareTo(before.get()) < 0),
+        limit);
   }
 
   @Override

@@ -30,14 +30,14 @@ import java.util.stream.Collectors;
 
 /// A [ClusterStatus] as the API sends it, in which the parts of each node and master are flattened
 /// into one object. The model's records explain the fields. A standalone node sends none of them.
-public record ClusterView(
+public record ClusterReport(
     Optional<List<Node>> nodes,
     Optional<List<Voter>> masters,
     Optional<Redundancy> redundancy,
     Optional<List<Problem>> problems) {
 
-  public static ClusterView of(Optional<ClusterStatus> status) {
-    return new ClusterView(
+  public static ClusterReport of(Optional<ClusterStatus> status) {
+    return new ClusterReport(
         status.map(it -> it.nodes().stream().map(Node::of).toList()),
         status.map(it -> it.masters().stream().map(Voter::of).toList()),
         status.map(ClusterStatus::redundancy),
