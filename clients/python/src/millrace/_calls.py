@@ -278,8 +278,9 @@ def runner() -> Payload:
 
 def _bytecode(name: str, source: bytes) -> bytes:
     """An unchecked .pyc file (PEP 552), which saves each run from compiling. Other versions of Python ignore it."""
-    header = importlib.util.MAGIC_NUMBER + (1).to_bytes(4, "little") + importlib.util.source_hash(source)
-    return header + marshal.dumps(compile(source, name, "exec", dont_inherit=True, optimize=0))
+    flags, unused_hash = (1).to_bytes(4, "little"), bytes(8)
+    code = compile(source, name, "exec", dont_inherit=True, optimize=0)
+    return importlib.util.MAGIC_NUMBER + flags + unused_hash + marshal.dumps(code)
 
 
 class Batch:
