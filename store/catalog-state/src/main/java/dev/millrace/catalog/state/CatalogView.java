@@ -1,5 +1,6 @@
 package dev.millrace.catalog.state;
 
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Read access to the catalog's tables. A view may be a snapshot of one point in time, whereas a
@@ -30,20 +31,45 @@ public interface CatalogView {
   ///
   /// @param end the exclusive upper bound, or null for all rows
   default RowCursor rowsBetween(Table table, byte[] first, byte @Nullable [] end) {
-    RowCursor cursor = rowsBefore(table, end);
-    try {
-      cursor.seek(first);
-    } catch (RuntimeException e) {
-      cursor.close();
-      throw e;
+    return rowsBefore(table, end).seekOrClose(first);
+  }
+
+  /// Whether any row's key begins with `prefix`.
+  default boolean hasRows(Table table, byte[] prefix) {
+    try (RowCursor rows = range(table, prefix)) {
+      return rows.valid();
     }
-    return cursor;
+  }
+
+  /// Visits all rows of a table in key order. The action must not write to this view.
+  default void forEach(Table table, Consumer<CatalogRow> action) {
+    forEach(table, new byte[0], action);
+  }
+
+  /// Visits the rows whose keys begin with `prefix`. The action must not write to this view.
+  default void forEach(Table table, byte[] prefix, Consumer<CatalogRow> action) {
+    try (RowCursor rows = range(table, prefix)) {
+      for (; rows.valid(); rows.next()) {
+        action.accept(new CatalogRow(table, rows.key(), rows.value()));
+      }
+    }
   }
 
   /// A cursor that iterates over a table's rows in key order.
   interface RowCursor extends AutoCloseable {
     /// Goes to the first row whose key is `key` or comes after it.
     void seek(byte[] key);
+
+    /// Positions a new cursor and returns it. If that fails, the cursor is closed.
+    default RowCursor seekOrClose(byte[] key) {
+      try {
+        seek(key);
+        return this;
+      } catch (RuntimeException e) {
+        close();
+        throw e;
+      }
+    }
 
     /// Whether the cursor is positioned at a row.
     boolean valid();

@@ -192,15 +192,11 @@ final class CommandDecider {
 
   private Done deleteBucket(CatalogCommand.DeleteBucket delete) {
     Bucket bucket = rows.requireBucket(delete.name());
-    byte[] prefix = Keys.number(bucket.id());
-    try (CatalogView.RowCursor versions = rows.view().rows(Table.VERSIONS)) {
-      versions.seek(prefix);
-      if (versions.valid() && Keys.startsWith(versions.key(), prefix)) {
-        throw new MillraceException(
-            ErrorCode.BUCKET_NOT_EMPTY,
-            "bucket '%s': not empty: remove its versions and delete markers first (list them with 'millrace ls --versions')"
-                .formatted(delete.name()));
-      }
+    if (rows.view().hasRows(Table.VERSIONS, Keys.number(bucket.id()))) {
+      throw new MillraceException(
+          ErrorCode.BUCKET_NOT_EMPTY,
+          "bucket '%s': not empty: remove its versions and delete markers first (list them with 'millrace ls --versions')"
+              .formatted(delete.name()));
     }
     records.add(new CatalogRecord.BucketRemoved(bucket));
     return Done.DONE;

@@ -103,13 +103,14 @@ final class FolderRows {
   /// Notes that a whole folder is renamed. As on a disk, it and its subfolders keep their times.
   void folderRenamed(long bucketId, String from, String to) {
     byte[] prefix = new Name(bucketId, from).rowKey();
-    try (CatalogView.RowCursor rows = tables.range(Table.META, prefix)) {
-      for (; rows.valid(); rows.next()) {
-        byte[] key = rows.key();
-        String below = new String(key, prefix.length, key.length - prefix.length, UTF_8);
-        carriedMillis.put(new Name(bucketId, to + below), Row.read(rows.value()).millis());
-      }
-    }
+    tables.forEach(
+        Table.META,
+        prefix,
+        row -> {
+          String below =
+              new String(row.key(), prefix.length, row.key().length - prefix.length, UTF_8);
+          carriedMillis.put(new Name(bucketId, to + below), Row.read(row.value()).millis());
+        });
     renameTargets.add(new Name(bucketId, to).parent());
   }
 

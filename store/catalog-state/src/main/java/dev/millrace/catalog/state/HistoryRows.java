@@ -52,13 +52,8 @@ final class HistoryRows {
   }
 
   static void remove(Overlay tables, JobId job) {
-    byte[] prefix = key(job);
     List<byte[]> keys = new ArrayList<>();
-    try (CatalogView.RowCursor rows = tables.range(Table.META, prefix)) {
-      for (; rows.valid(); rows.next()) {
-        keys.add(rows.key());
-      }
-    }
+    tables.forEach(Table.META, key(job), row -> keys.add(row.key()));
     keys.forEach(key -> tables.remove(Table.META, key));
   }
 

@@ -35,11 +35,7 @@ final class LeaseRows {
 
   static List<Lease> all(CatalogView view) {
     List<Lease> leases = new ArrayList<>();
-    try (CatalogView.RowCursor rows = view.range(Table.META, key(""))) {
-      for (; rows.valid(); rows.next()) {
-        leases.add(LeaseCodec.read(rows.value()));
-      }
-    }
+    view.forEach(Table.META, key(""), row -> leases.add(LeaseCodec.read(row.value())));
     return List.copyOf(leases);
   }
 

@@ -1,13 +1,9 @@
 package dev.millrace.catalog.state;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.model.BucketName;
-import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.StoredVersion;
-import dev.millrace.wire.catalog.RowCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,14 +62,13 @@ public final class LostVersions {
 
   private static void forEach(CatalogView view, Consumer<ObjectVersion> action) {
     Map<Long, BucketName> names = new Rows(view).bucketNames();
-    try (CatalogView.RowCursor rows = view.rows(Table.VERSIONS)) {
-      for (rows.seek(new byte[0]); rows.valid(); rows.next()) {
-        BucketName bucket = names.get(Keys.bucketOf(rows.key()));
-        if (bucket != null) {
-          ObjectKey key = new ObjectKey(new String(Keys.keyOfVersion(rows.key()), UTF_8));
-          action.accept(RowCodec.version(bucket, key, rows.value()));
-        }
-      }
-    }
+    view.forEach(
+        Table.VERSIONS,
+        row -> {
+          BucketName bucket = names.get(row.bucketId());
+          if (bucket != null) {
+            action.accept(row.version(bucket));
+          }
+        });
   }
 }

@@ -112,8 +112,7 @@ final class ObjectRules {
     put.source()
         .ifPresent(source ->
             requireCurrentChunks(
-                requireStoredVersion(state.bucket(source.bucket()), source).stored(),
-                put.stored()));
+                state.decider().requireStoredVersion(source).stored(), put.stored()));
     // Test a conditional put against the current version. A delete marker counts as no version.
     if (!put.condition().equals(ObjectCondition.NONE)) {
       Optional<ObjectVersion> current =
@@ -155,7 +154,7 @@ final class ObjectRules {
   /// Changes an existing version's tags, ACL, legal hold or retention.
   private StoredVersion amend(ObjectCommand.Amend amend) {
     Bucket bucket = state.bucket(amend.ref().bucket());
-    StoredVersion version = requireStoredVersion(bucket, amend.ref());
+    StoredVersion version = state.decider().requireStoredVersion(amend.ref());
     ObjectDetails details = version.stored().details();
     ObjectLock lock = details.lock();
     ObjectDetails next =
@@ -179,20 +178,6 @@ final class ObjectRules {
     StoredVersion amended = version.amended(next);
     state.replace(bucket, amended);
     return amended;
-  }
-
-  private StoredVersion requireStoredVersion(Bucket bucket, ObjectRef ref) {
-    ObjectVersion version =
-        state
-            .find(bucket, ref.key(), ref.version())
-            .orElseThrow(() ->
-                ref.version().isPresent()
-                    ? NotFoundErrors.version(ref)
-                    : NotFoundErrors.object(ref.bucket(), ref.key().value()));
-    if (version instanceof StoredVersion stored) {
-      return stored;
-    }
-    throw NotFoundErrors.deleted(ref, version.id());
   }
 
   private static void require(ObjectCondition condition, ObjectVersion version) {

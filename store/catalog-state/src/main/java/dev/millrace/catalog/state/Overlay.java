@@ -91,14 +91,7 @@ public final class Overlay implements CatalogView {
             ? changes(table).tailMap(first, true)
             : changes(table)
                 .subMap(Arrays.compareUnsigned(first, end) < 0 ? first : end, true, end, false);
-    var cursor = new MergedCursor(base.rowsBefore(table, end), new TreeMap<>(changed));
-    try {
-      cursor.seek(first);
-    } catch (RuntimeException e) {
-      cursor.close();
-      throw e;
-    }
-    return cursor;
+    return new MergedCursor(base.rowsBefore(table, end), new TreeMap<>(changed)).seekOrClose(first);
   }
 
   /// Merges the base's rows with the buffered changes, in key order. A change hides the base's row

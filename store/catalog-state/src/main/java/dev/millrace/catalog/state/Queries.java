@@ -3,6 +3,7 @@ package dev.millrace.catalog.state;
 import dev.millrace.base.Limits;
 import dev.millrace.model.AnswerParts;
 import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
@@ -21,6 +22,7 @@ import dev.millrace.wire.catalog.RowCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -246,16 +248,9 @@ public final class Queries {
 
   /// Reads the version at a place. Buckets are keyed by name, so finding one by id takes a scan.
   private StoredVersion versionAt(Rows.Place place) {
-    try (CatalogView.RowCursor cursor = rows.view().rows(Table.BUCKETS)) {
-      for (cursor.seek(new byte[0]); cursor.valid(); cursor.next()) {
-        Bucket bucket = RowCodec.bucket(cursor.value());
-        if (bucket.id() == place.bucketId()) {
-          var key = new ObjectKey(new String(place.key().toArray(), StandardCharsets.UTF_8));
-          return (StoredVersion) rows.version(bucket.name(), key, bucket.id(), place.sequence());
-        }
-      }
-    }
-    throw new IllegalStateException("bug: no bucket has the id " + place.bucketId());
+    BucketName bucket = Objects.requireNonNull(rows.bucketNames().get(place.bucketId()));
+    var key = new ObjectKey(new String(place.key().toArray(), StandardCharsets.UTF_8));
+    return (StoredVersion) rows.version(bucket, key, place.bucketId(), place.sequence());
   }
 
   /// Returns a page of the versions that must be *rewrapped*. Each version has its own data key,

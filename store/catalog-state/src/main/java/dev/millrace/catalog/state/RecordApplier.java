@@ -373,11 +373,7 @@ final class RecordApplier {
   /// chunks.
   private void release(Table table, JobId job) {
     List<CatalogRow> released = new ArrayList<>();
-    try (CatalogView.RowCursor cursor = tables.range(table, Keys.job(job))) {
-      for (; cursor.valid(); cursor.next()) {
-        released.add(new CatalogRow(table, cursor.key(), cursor.value()));
-      }
-    }
+    tables.forEach(table, Keys.job(job), released::add);
     for (CatalogRow row : released) {
       tables.remove(table, row.key());
       row.jobChunks().forEach(this::removeReference);

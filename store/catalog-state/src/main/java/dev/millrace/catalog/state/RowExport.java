@@ -47,15 +47,15 @@ public final class RowExport {
   public RowExport(CatalogView view) {
     this.view = new Overlay(view);
     this.snapshotBucketId = new Rows(view).bucket(BucketName.CATALOG).map(Bucket::id).orElse(0L);
-    forEach(
+    view.forEach(
         Table.VERSIONS,
         Keys.number(snapshotBucketId),
         row -> snapshotChunks.addAll(RecordApplier.chunks(row.version(BucketName.CATALOG))));
     for (Table table : WORKING_DATA) {
-      forEach(table, new byte[0], row -> addWorkingReferences(row.jobChunks()));
+      view.forEach(table, row -> addWorkingReferences(row.jobChunks()));
     }
     long piecesId = new Rows(view).bucket(BucketName.PIECES).map(Bucket::id).orElse(0L);
-    forEach(
+    view.forEach(
         Table.VERSIONS,
         Keys.object(piecesId, ColumnarCopies.PREFIX.getBytes(UTF_8)),
         this::leaveOutColumnarCopy);
@@ -84,9 +84,8 @@ public final class RowExport {
           && !DERIVED.contains(table)
           && !WORKING_DATA.contains(table)
           && !MACHINE_SPECIFIC.contains(table)) {
-        forEach(
+        view.forEach(
             table,
-            new byte[0],
             row -> {
               if (table != Table.META
                   || !(RegistryRow.isRegistryKey(row.key())
@@ -101,9 +100,8 @@ public final class RowExport {
 
   /// Exports the versions ordered by bucket and key, with each key's newest version first.
   public void exportVersions(Consumer<CatalogRow> sink) {
-    forEach(
+    view.forEach(
         Table.VERSIONS,
-        new byte[0],
         row -> {
           if (row.bucketId() != snapshotBucketId) {
             sink.accept(row);
@@ -113,27 +111,19 @@ public final class RowExport {
 
   /// Lists the chunks that the exported rows refer to, in order.
   public void forEachReferencedChunk(Consumer<ChunkId> sink) {
-    try (CatalogView.RowCursor rows = view.range(Table.CHUNKS, new byte[0])) {
-      for (; rows.valid(); rows.next()) {
-        ChunkId chunk = Keys.chunk(rows.key());
-        if (!snapshotChunks.contains(chunk)
-            && Keys.number(rows.value()) > workingReferences.getOrDefault(chunk, 0L)) {
-          sink.accept(chunk);
-        }
-      }
-    }
+    view.forEach(
+        Table.CHUNKS,
+        row -> {
+          ChunkId chunk = Keys.chunk(row.key());
+          if (!snapshotChunks.contains(chunk)
+              && Keys.number(row.value()) > workingReferences.getOrDefault(chunk, 0L)) {
+            sink.accept(chunk);
+          }
+        });
   }
 
   /// Returns the feature format (the version of the stored data) of the rows.
   public int format() {
     return CatalogCore.format(view);
-  }
-
-  private void forEach(Table table, byte[] prefix, Consumer<CatalogRow> sink) {
-    try (CatalogView.RowCursor rows = view.range(table, prefix)) {
-      for (; rows.valid(); rows.next()) {
-        sink.accept(new CatalogRow(table, rows.key(), rows.value()));
-      }
-    }
   }
 }

@@ -125,29 +125,27 @@ public final class RowImport {
     standIns.forEach(it -> changes.put(Table.BUCKETS, Keys.bucket(it.name()), RowCodec.write(it)));
     Stream.concat(buckets.keySet().stream(), missingBucketIds.stream())
         .forEach(id -> raiseCounter(changes, Rows.Counter.BUCKET, id));
-    try (CatalogView.RowCursor chunks = tables.range(Table.CHUNKS, new byte[0])) {
-      for (; chunks.valid(); chunks.next()) {
-        VolumeId id = Keys.chunk(chunks.key()).volume();
-        if (changes.get(Table.VOLUMES, Keys.volume(id)) == null) {
-          // The placeholder volume is stored on no nodes, is marked as lost, and has epoch 1.
-          var volume =
-              new Volume(id, new StoragePolicy.Replicated(1), List.of(), Volume.State.LOST, 1);
-          changes.put(Table.VOLUMES, Keys.volume(id), RowCodec.write(volume));
-        }
-        raiseCounter(changes, Rows.Counter.VOLUME, id.value());
-      }
-    }
-    try (CatalogView.RowCursor volumes = tables.range(Table.VOLUMES, new byte[0])) {
-      for (; volumes.valid(); volumes.next()) {
-        raiseCounter(changes, Rows.Counter.VOLUME, RowCodec.volume(volumes.value()).id().value());
-      }
-    }
-    try (CatalogView.RowCursor meta = tables.range(Table.META, new byte[0])) {
-      for (; meta.valid(); meta.next()) {
-        RecordRows.parse(meta.key(), meta.value())
-            .ifPresent(record -> raiseCounter(changes, Rows.Counter.REVISION, record.revision()));
-      }
-    }
+    tables.forEach(
+        Table.CHUNKS,
+        row -> {
+          VolumeId id = Keys.chunk(row.key()).volume();
+          if (changes.get(Table.VOLUMES, Keys.volume(id)) == null) {
+            // The placeholder volume is stored on no nodes, is marked as lost, and has epoch 1.
+            var volume =
+                new Volume(id, new StoragePolicy.Replicated(1), List.of(), Volume.State.LOST, 1);
+            changes.put(Table.VOLUMES, Keys.volume(id), RowCodec.write(volume));
+          }
+          raiseCounter(changes, Rows.Counter.VOLUME, id.value());
+        });
+    tables.forEach(
+        Table.VOLUMES,
+        row ->
+            raiseCounter(changes, Rows.Counter.VOLUME, RowCodec.volume(row.value()).id().value()));
+    tables.forEach(
+        Table.META,
+        row ->
+            row.record()
+                .ifPresent(it -> raiseCounter(changes, Rows.Counter.REVISION, it.revision())));
     raiseCounter(changes, Rows.Counter.SEQUENCE, highestSequence);
     raiseCounter(changes, Rows.Counter.FORMAT, format);
     raiseCounter(changes, Rows.Counter.TIME, millis);
@@ -167,18 +165,13 @@ public final class RowImport {
   ///   is referenced
   public void placeVolumes(BiFunction<Volume, Boolean, Volume> reassign) {
     Overlay changes = new Overlay(tables);
-    try (CatalogView.RowCursor volumes = tables.range(Table.VOLUMES, new byte[0])) {
-      for (; volumes.valid(); volumes.next()) {
-        // A chunk's key starts with its volume's key, so `chunks.valid()` is true if the volume has
-        // at least one referenced chunk.
-        try (CatalogView.RowCursor chunks = tables.range(Table.CHUNKS, volumes.key())) {
-          changes.put(
-              Table.VOLUMES,
-              volumes.key(),
-              RowCodec.write(reassign.apply(RowCodec.volume(volumes.value()), chunks.valid())));
-        }
-      }
-    }
+    tables.forEach(
+        Table.VOLUMES,
+        row -> { // A chunk's key starts with its volume's key.
+          Volume placed =
+              reassign.apply(RowCodec.volume(row.value()), tables.hasRows(Table.CHUNKS, row.key()));
+          changes.put(Table.VOLUMES, row.key(), RowCodec.write(placed));
+        });
     write(changes);
   }
 

@@ -44,41 +44,36 @@ import java.util.Optional;
 final class Rows {
   /// The counters in [Table#META]. Each holds the last value that was assigned.
   enum Counter {
-    BUCKET,
-    VOLUME,
+    BUCKET("counter.bucket"),
+    VOLUME("counter.volume"),
     /// The last sequence number, which gives a version its place in the order of commits.
-    SEQUENCE,
+    SEQUENCE("counter.sequence"),
     /// The time at which the last log entry was executed, in milliseconds since 1970.
-    TIME,
+    TIME("counter.time"),
     /// The highest value that [#TIME] had before it went back because the clock was corrected.
-    PEAK_TIME,
+    PEAK_TIME("counter.peak-time"),
     /// The number of client sessions that have been opened (see [Sessions]).
-    SESSION,
+    SESSION("counter.session"),
     /// How far the expiry of *condemned* marks has advanced, as a time. A chunk is marked as
     /// condemned when it must never be referenced again. Such a mark is kept only for a limited
     /// time, and marks older than this counter may have been dropped.
-    PARDON,
+    PARDON("counter.pardon"),
     /// The number of commands refused because their balancer (job scheduler) was no longer the
     /// primary.
-    STALE_COMMANDS,
+    STALE_COMMANDS("counter.stale-commands"),
     /// The last revision assigned to a `StoredRecord`.
-    REVISION,
+    REVISION("counter.revision"),
     /// The highest data format version of any log entry executed so far.
-    FORMAT;
+    FORMAT("counter.format");
+
+    private final String storedName;
+
+    Counter(String storedName) {
+      this.storedName = storedName;
+    }
 
     byte[] key() {
-      return switch (this) {
-        case BUCKET -> "counter.bucket".getBytes(UTF_8);
-        case VOLUME -> "counter.volume".getBytes(UTF_8);
-        case SEQUENCE -> "counter.sequence".getBytes(UTF_8);
-        case PARDON -> "counter.pardon".getBytes(UTF_8);
-        case STALE_COMMANDS -> "counter.stale-commands".getBytes(UTF_8);
-        case REVISION -> "counter.revision".getBytes(UTF_8);
-        case TIME -> "counter.time".getBytes(UTF_8);
-        case PEAK_TIME -> "counter.peak-time".getBytes(UTF_8);
-        case FORMAT -> "counter.format".getBytes(UTF_8);
-        case SESSION -> "counter.session".getBytes(UTF_8);
-      };
+      return storedName.getBytes(UTF_8);
     }
   }
 
@@ -112,12 +107,7 @@ final class Rows {
   /// The names of all buckets, by their ids.
   Map<Long, BucketName> bucketNames() {
     Map<Long, BucketName> names = new HashMap<>();
-    try (CatalogView.RowCursor rows = view.rows(Table.BUCKETS)) {
-      for (rows.seek(new byte[0]); rows.valid(); rows.next()) {
-        Bucket bucket = RowCodec.bucket(rows.value());
-        names.put(bucket.id(), bucket.name());
-      }
-    }
+    view.forEach(Table.BUCKETS, row -> row.bucket().ifPresent(it -> names.put(it.id(), it.name())));
     return names;
   }
 
@@ -380,21 +370,14 @@ final class Rows {
   ///   partial results
   List<JobId> reusableJobs(Sha256 kin) {
     List<JobId> jobs = new ArrayList<>();
-    byte[] prefix = kin.value().toArray();
-    try (CatalogView.RowCursor rows = view.range(Table.KIN, prefix)) {
-      for (; rows.valid(); rows.next()) {
-        jobs.add(Keys.jobOfKin(rows.key()));
-      }
-    }
+    view.forEach(Table.KIN, kin.value().toArray(), row -> jobs.add(Keys.jobOfKin(row.key())));
     return jobs;
   }
 
   /// Whether a job still has a descendant: a version that it produced, or a job that reused or read
   /// its result.
   boolean hasDescendants(JobId id) {
-    try (CatalogView.RowCursor rows = view.range(Table.DESCENDANTS, Keys.job(id))) {
-      return rows.valid();
-    }
+    return view.hasRows(Table.DESCENDANTS, Keys.job(id));
   }
 
   boolean hasTask(JobId id, TaskId task) {
@@ -402,8 +385,6 @@ final class Rows {
   }
 
   boolean hasTasks(JobId id) {
-    try (CatalogView.RowCursor rows = view.range(Table.TASKS, Keys.job(id))) {
-      return rows.valid();
-    }
+    return view.hasRows(Table.TASKS, Keys.job(id));
   }
 }

@@ -1,12 +1,9 @@
 package dev.millrace.catalog.state;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Job;
-import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.quota.Quota;
@@ -14,7 +11,6 @@ import dev.millrace.model.quota.QuotaScope;
 import dev.millrace.model.quota.StorageUse;
 import dev.millrace.wire.catalog.ListingRow;
 import dev.millrace.wire.catalog.QuotaRecords;
-import dev.millrace.wire.catalog.RowCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -205,9 +201,7 @@ final class UsageCounter {
 
   private void countRow(Table table, BucketName bucket, byte[] key, byte[] value) {
     if (table == Table.VERSIONS) {
-      charge(
-          RowCodec.version(bucket, new ObjectKey(new String(Keys.keyOfVersion(key), UTF_8)), value),
-          /* added= */ true);
+      charge(new CatalogRow(table, key, value).version(bucket), /* added= */ true);
     } else if (!bucket.system()) {
       totals.add(QuotaScope.of(bucket), current(value));
     }

@@ -91,12 +91,9 @@ final class VacatedLinkRows {
 
   private boolean exists(Name name) {
     byte[] key = Keys.object(name.bucketId(), name.scope().path().getBytes(UTF_8));
-    if (!name.scope().folder()) {
-      return tables.get(Table.OBJECTS, key) != null;
-    }
-    try (CatalogView.RowCursor files = tables.range(Table.OBJECTS, key)) {
-      return files.valid();
-    }
+    return name.scope().folder()
+        ? tables.hasRows(Table.OBJECTS, key)
+        : tables.get(Table.OBJECTS, key) != null;
   }
 
   private void writeUnlessPresent(String key, VacatedLink vacated) {
