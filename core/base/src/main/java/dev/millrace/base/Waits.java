@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
-/// Helpers for waiting and for handling interrupts. All of them leave the thread's interrupt flag
-/// set after an interrupt.
+/// Helpers for waiting and for handling interrupts. Unless they throw InterruptedException, they
+/// leave the thread's interrupt flag set after an interrupt.
 public final class Waits {
   private Waits() {}
 
@@ -50,6 +52,24 @@ public final class Waits {
     return task.state() == Future.State.FAILED
         ? Optional.of(task.exceptionNow())
         : Optional.empty();
+  }
+
+  /// Waits on `monitor`, which the caller holds, until `condition` is true. Whoever makes it true
+  /// must notify the monitor.
+  ///
+  /// @return false if the time ran out first
+  public static boolean until(
+      Object monitor, BooleanSupplier condition, Duration timeout, Clock clock)
+      throws InterruptedException {
+    long endNanos = clock.nanoTime() + timeout.toNanos();
+    while (!condition.getAsBoolean()) {
+      long leftNanos = endNanos - clock.nanoTime();
+      if (leftNanos <= 0) {
+        return false;
+      }
+      TimeUnit.NANOSECONDS.timedWait(monitor, leftNanos);
+    }
+    return true;
   }
 
   /// Sleeps before a retry.

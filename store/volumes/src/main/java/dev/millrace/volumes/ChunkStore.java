@@ -87,7 +87,9 @@ public interface ChunkStore extends AutoCloseable {
 
   /// Reclaims space by rewriting every segment that is more than half garbage, and saves the
   /// indexes that have changed. Safe to call at any time, and meant to be called every few minutes.
-  CompactionReport compact();
+  ///
+  /// @param progress called after each volume
+  CompactionReport compact(Runnable progress);
 
   StoreUsage usage();
 

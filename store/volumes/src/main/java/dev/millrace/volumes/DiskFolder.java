@@ -85,7 +85,7 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
     }
   }
 
-  private static void unlock(AutoCloseable lock, Path path) {
+  static void unlock(AutoCloseable lock, Path path) {
     try {
       lock.close();
     } catch (Exception e) {

@@ -19,7 +19,6 @@ import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.FencingToken;
 import dev.millrace.wire.volume.VolumeEpoch;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -429,11 +428,6 @@ public final class DiskStore implements ChunkStore {
   }
 
   @Override
-  public CompactionReport compact() {
-    return compact(() -> {});
-  }
-
-  /// Like [#compact()], and calls `progress` after each volume.
   public CompactionReport compact(Runnable progress) {
     volumes.checkOpen();
     CompactionReport report = CompactionReport.NOTHING;
@@ -486,16 +480,8 @@ public final class DiskStore implements ChunkStore {
     if (!volumes.close()) {
       return;
     }
-    try {
-      context.budget().disks.decrementAndGet();
-      syncs.shutdown();
-      folderLock.close();
-    } catch (IOException e) {
-      LOG.info("event=unlock-failed path={} reason=\"{}\"", folder.path(), IoFailure.reason(e));
-    } catch (RuntimeException e) {
-      throw e;
-    } catch (Exception e) {
-      LOG.info("event=unlock-failed path={} reason=\"{}\"", folder.path(), e.getMessage());
-    }
+    context.budget().disks.decrementAndGet();
+    syncs.shutdown();
+    DiskFolder.unlock(folderLock, folder.path());
   }
 }

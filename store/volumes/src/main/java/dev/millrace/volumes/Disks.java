@@ -446,11 +446,6 @@ public final class Disks implements ChunkStore {
   }
 
   @Override
-  public CompactionReport compact() {
-    return compact(() -> {});
-  }
-
-  /// Like [#compact()], and calls `progress` after each volume.
   public CompactionReport compact(Runnable progress) {
     CompactionReport report = CompactionReport.NOTHING;
     for (DiskStore disk : disks) {

@@ -116,13 +116,13 @@ final class BatchFaultsTest {
       Future<?> append = caller.submit(() -> store.append(chunk, 1));
       try {
         hangs.await();
-        assertThat(store.compact().segments()).isZero();
+        assertThat(store.compact(() -> {}).segments()).isZero();
       } finally {
         cure.countDown();
       }
       append.get();
     }
-    assertThat(store.compact().segments()).isOne();
+    assertThat(store.compact(() -> {}).segments()).isOne();
     assertHolds(reopen(), chunk);
   }
 

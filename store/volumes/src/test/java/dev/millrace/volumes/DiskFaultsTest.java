@@ -367,7 +367,7 @@ final class DiskFaultsTest {
         }
       }
       one.crashAfter(crash);
-      CompactionReport report = store.compact();
+      CompactionReport report = store.compact(() -> {});
       finished = report.skipped() == 0 && report.segments() > 0 ? 1 : 0;
       if (crash % 2 == 0) {
         one.powerCut(new Random(crash));
@@ -385,7 +385,7 @@ final class DiskFaultsTest {
           }
         }
         assertThat(again.chunks(new VolumeId(1), null, 100)).hasSize(20);
-        again.compact();
+        again.compact(() -> {});
         one.kill();
       }
     }
@@ -404,14 +404,14 @@ final class DiskFaultsTest {
       }
     }
     long before = disk.space(FOLDER).usableBytes();
-    CompactionReport report = store.compact();
+    CompactionReport report = store.compact(() -> {});
     assertThat(report.segments()).isGreaterThan(3);
     assertThat(report.skipped()).isZero();
     assertThat(disk.space(FOLDER).usableBytes() - before).isGreaterThan(500_000);
     for (int i = 0; i < 200; i += 10) {
       assertHolds(store, Chunks.of(1, i, 5_000));
     }
-    assertThat(store.compact().movedChunks()).isZero();
+    assertThat(store.compact(() -> {}).movedChunks()).isZero();
   }
 
   @Test

@@ -98,7 +98,7 @@ final class HundredTerabytesTest {
       long surveys = surveys(disks);
       long calls = io.calls.get();
       disks.usage();
-      disks.compact();
+      disks.compact(() -> {});
       assertThat(io.calls.get()).as("calls of an idle node to its disks").isEqualTo(calls);
 
       ChunkId middle = new ChunkId(VOLUMES / 2, 3);

@@ -108,7 +108,7 @@ final class IndexFileTest {
       store.delete(chunk.id());
       stored.remove(chunk);
     }
-    assertThat(store.compact().segments()).isPositive();
+    assertThat(store.compact(() -> {}).segments()).isPositive();
     fill(store, 2, _ -> random.nextLong());
     disk.powerCut(random);
     AtomicInteger reads = countReads("00000002.seg");
@@ -220,7 +220,7 @@ final class IndexFileTest {
     assertThat(store.usage().damagedChunks()).isEqualTo(50);
     assertThat(store.forgetVanished(ID)).isTrue();
     disk.healthy();
-    store.compact();
+    store.compact(() -> {});
     assertThat(store.usage().damagedChunks()).isZero();
     assertHoldsAll(store);
   }
@@ -261,7 +261,7 @@ final class IndexFileTest {
     assertThatThrownBy(() -> store.append(Chunks.of(1, 1, 10), Chunks.EPOCH.number()))
         .isInstanceOfSatisfying(
             MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BUSY));
-    store.compact();
+    store.compact(() -> {});
     disk.withoutHandles(false);
     assertThat(store.volumes()).allMatch(VolumeUsage::writable);
     for (int volume = 2; volume < 8; volume++) {
@@ -293,7 +293,7 @@ final class IndexFileTest {
     assertThat(store.isIntact(stored.getFirst().id())).isFalse();
     assertThat(store.abandon(ID)).isFalse();
     disk.unreadableAt(-1);
-    store.compact();
+    store.compact(() -> {});
     assertHoldsAll(store);
   }
 
@@ -309,7 +309,7 @@ final class IndexFileTest {
     assertThat(budget.heldChanges.used()).isEqualTo(200);
     assertHoldsAll(store);
     disk.healthy();
-    store.compact();
+    store.compact(() -> {});
     fill(store, 1, _ -> random.nextLong());
     assertHoldsAll(open());
   }
@@ -361,7 +361,7 @@ final class IndexFileTest {
         assertThat(store.contains(chunk.id())).isFalse();
       }
       if (step % 50 == 0) {
-        store.compact();
+        store.compact(() -> {});
       }
     }
     return own;

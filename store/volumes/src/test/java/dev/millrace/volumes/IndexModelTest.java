@@ -69,7 +69,8 @@ final class IndexModelTest {
         if (random.nextBoolean() && !disk.crashing()) {
           disk.crashAfter(random.nextInt(300));
         }
-        attempt(store::compact);
+        DiskStore current = store;
+        attempt(() -> current.compact(() -> {}));
       } else if (dice < 192) {
         disk.crashAfter(random.nextInt(60));
       } else if (dice < 194) {

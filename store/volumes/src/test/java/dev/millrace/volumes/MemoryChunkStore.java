@@ -130,7 +130,7 @@ final class MemoryChunkStore implements ChunkStore {
   }
 
   @Override
-  public CompactionReport compact() {
+  public CompactionReport compact(Runnable progress) {
     return CompactionReport.NOTHING;
   }
 

@@ -74,7 +74,8 @@ final class RandomOperationsTest {
       } else if (dice < 80) {
         delete(store, random);
       } else if (dice < 84) {
-        attempt(store::compact);
+        DiskStore current = store;
+        attempt(() -> current.compact(() -> {}));
       } else if (dice < 90) {
         store = restart(disk, store, random, seed + step);
         settle(store);

@@ -36,7 +36,7 @@ final class VolumeSetTest {
       assertThat(entering).isInstanceOf(MillraceException.class);
       assertThat(store.usage().damagedChunks()).isEqualTo(2);
 
-      store.compact();
+      store.compact(() -> {});
       assertThat(store.forgetVanished(ID)).isTrue();
       assertThat(store.usage().damagedChunks()).isZero();
       assertThat(store.chunks(null, 10)).containsExactly(survivor.id());

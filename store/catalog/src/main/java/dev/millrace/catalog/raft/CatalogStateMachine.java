@@ -3,6 +3,7 @@ package dev.millrace.catalog.raft;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
 import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.catalog.state.CatalogCore;
 import dev.millrace.catalog.state.CatalogTables.Applied;
@@ -18,8 +19,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -142,16 +143,9 @@ final class CatalogStateMachine extends BaseStateMachine {
   ///
   /// @return false if the wait timed out
   boolean awaitApplied(long index, Duration timeout) throws InterruptedException {
-    long endNanos = Clock.system().nanoTime() + timeout.toNanos();
+    BooleanSupplier isApplied = () -> tables.applied().index() >= index;
     synchronized (appliedMonitor) {
-      while (tables.applied().index() < index) {
-        long leftNanos = endNanos - Clock.system().nanoTime();
-        if (leftNanos <= 0) {
-          return false;
-        }
-        TimeUnit.NANOSECONDS.timedWait(appliedMonitor, leftNanos);
-      }
-      return true;
+      return Waits.until(appliedMonitor, isApplied, timeout, Clock.system());
     }
   }
 

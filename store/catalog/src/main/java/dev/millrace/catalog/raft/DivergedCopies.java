@@ -1,5 +1,6 @@
 package dev.millrace.catalog.raft;
 
+import dev.millrace.base.Backoff;
 import dev.millrace.base.Clock;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.model.BucketName;
@@ -30,8 +31,8 @@ final class DivergedCopies {
 
   private final Set<DivergedCopy> recovered = new HashSet<>();
   private final Wakeup rescanned = new Wakeup();
-  private long lastTryNanos = clock.nanoTime();
-  private long backOffNanos;
+
+  private final Backoff backoff = new Backoff(FIRST_BACK_OFF, LONGEST_BACK_OFF);
 
   DivergedCopies(CatalogConfig config) {
     this.config = config;
@@ -62,19 +63,17 @@ final class DivergedCopies {
   void recover(Supplier<RaftCatalog> currentCatalog, BiConsumer<StoredVersion, BucketName> store) {
     recovered.retainAll(copies.values());
     if (recovered.containsAll(copies.values())) {
-      backOffNanos = 0;
+      backoff.reset();
       // Nothing is left to recover, so the calling background task can idle until the next rescan.
       DutyRun.idleUntil(rescanned);
-    } else if (clock.nanoTime() - lastTryNanos >= backOffNanos) {
+    } else if (backoff.isDue(clock.nanoTime())) {
       RaftCatalog catalog = currentCatalog.get();
       for (DivergedCopy copy : copies.values()) {
         if (!recovered.contains(copy) && copy.recover(catalog, store)) {
           recovered.add(copy);
         }
       }
-      lastTryNanos = clock.nanoTime();
-      backOffNanos =
-          Math.clamp(2 * backOffNanos, FIRST_BACK_OFF.toNanos(), LONGEST_BACK_OFF.toNanos());
+      backoff.recordFailure(clock.nanoTime());
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.millrace.catalog.raft;
 
+import static dev.millrace.catalog.raft.RatisTimeouts.time;
+
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 import dev.millrace.model.Endpoint;
@@ -19,7 +21,6 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.SizeInBytes;
-import org.apache.ratis.util.TimeDuration;
 
 /// Configures Ratis (the Raft library) to connect the masters of a cluster over gRPC with mutual
 /// TLS. A *master* is a node that holds a replica of the catalog. This class also receives the Raft
@@ -199,10 +200,6 @@ final class GrpcRaftTransport implements RaftTransport {
     GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(
         properties, CheckpointMessages.IN_FLIGHT);
     GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, time(CHECKPOINT_PIECE_TIME));
-  }
-
-  private static TimeDuration time(Duration time) {
-    return TimeDuration.valueOf(time.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override

@@ -11,7 +11,6 @@ import dev.millrace.model.catalog.CommandId;
 import dev.millrace.net.CatalogMaster;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -66,8 +65,9 @@ final class PendingEntry {
     private final byte[] encoded;
     private final long term;
     private final CountDownLatch responded = new CountDownLatch(1);
-    private final AtomicReference<@Nullable CommandOutcome> commandOutcome =
-        new AtomicReference<>();
+
+    /// The state machine's decision, or the error that kept the caller from getting it.
+    private final AtomicReference<@Nullable Outcome> outcome = new AtomicReference<>();
 
     /// @param encoded the serialized command, including its id
     PendingCommand(CommandId id, CatalogCommand<?> command, byte[] encoded, long term) {
@@ -75,15 +75,6 @@ final class PendingEntry {
       this.id = id;
       this.command = command;
       this.encoded = encoded;
-    }
-
-    private sealed interface CommandOutcome {
-      /// The catalog's state machine has executed the command, or has refused it.
-      record Decided(Outcome outcome) implements CommandOutcome {}
-
-      /// An error prevented the caller from getting the state machine's decision.
-      record Failed(ErrorCode code, String message, Map<String, String> details)
-          implements CommandOutcome {}
     }
 
     long term() {
@@ -104,18 +95,18 @@ final class PendingEntry {
 
     /// Delivers a result to the caller. Only the first result counts: a later call has no effect,
     /// and returns false.
-    private boolean respond(CommandOutcome given) {
-      boolean first = commandOutcome.compareAndSet(null, given);
+    private boolean respond(Outcome given) {
+      boolean first = outcome.compareAndSet(null, given);
       responded.countDown();
       return first;
     }
 
     boolean fail(ErrorCode code, String message) {
-      return respond(new CommandOutcome.Failed(code, message, Map.of()));
+      return respond(new Outcome.Refused(code, message));
     }
 
     void fail(MillraceException why) {
-      respond(new CommandOutcome.Failed(why.code(), "" + why.getMessage(), why.info().details()));
+      respond(new Outcome.Refused(why.code(), "" + why.getMessage(), why.info().details()));
     }
 
     /// Blocks until the result arrives, and returns false if the time is up first.
@@ -132,12 +123,9 @@ final class PendingEntry {
     ///
     /// @throws MillraceException if the command was refused, or no decision was reached
     Object result() {
-      return switch (Objects.requireNonNull(commandOutcome.get())) {
-        case CommandOutcome.Decided(Outcome.Executed executed) -> executed.result();
-        case CommandOutcome.Decided(Outcome.Refused refused) -> throw refused.failure();
-        case CommandOutcome.Failed failed ->
-            throw new MillraceException(failed.code(), failed.message())
-                .withDetails(failed.details());
+      return switch (Objects.requireNonNull(outcome.get())) {
+        case Outcome.Executed executed -> executed.result();
+        case Outcome.Refused refused -> throw refused.failure();
       };
     }
   }
@@ -155,25 +143,17 @@ final class PendingEntry {
   }
 
   long sizeBytes() {
-    long bytes = 0;
-    for (PendingCommand command : commands) {
-      bytes += command.encoded.length;
-    }
-    return bytes;
+    return commands.stream().mapToLong(PendingCommand::sizeBytes).sum();
   }
 
   byte[] encode() {
-    List<byte[]> encoded = new ArrayList<>(commands.size());
-    for (PendingCommand command : commands) {
-      encoded.add(command.encoded);
-    }
-    return EntryCodec.entry(time, encoded, format);
+    return EntryCodec.entry(time, commands.stream().map(it -> it.encoded).toList(), format);
   }
 
   /// Gives each caller its outcome. The outcomes are in the same order as the commands.
   void complete(List<Outcome> outcomes) {
     for (int i = 0; i < outcomes.size(); i++) {
-      commands.get(i).respond(new PendingCommand.CommandOutcome.Decided(outcomes.get(i)));
+      commands.get(i).respond(outcomes.get(i));
     }
   }
 

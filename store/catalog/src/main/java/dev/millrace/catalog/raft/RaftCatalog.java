@@ -1,8 +1,10 @@
 package dev.millrace.catalog.raft;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
 import dev.millrace.catalog.CatalogBackup;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.Lineage;
@@ -24,10 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +56,7 @@ import org.slf4j.LoggerFactory;
 /// whether the replica can still be trusted to vote.
 public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup {
   private static final Logger LOG = LoggerFactory.getLogger(RaftCatalog.class);
-  private static final long HOUSEKEEPING_MILLIS = 500;
+  private static final Duration HOUSEKEEPING_INTERVAL = Duration.ofMillis(500);
 
   /// A master flushes its tables after this many entries. After a crash it must replay the later
   /// entries, and can't become the leader until it has.
@@ -91,8 +90,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   private final CommandSender sender;
   private final Thread housekeeper;
 
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
+  private final Object lock = new Object();
 
   /// The total size of the entries that this instance has appended and executed.
   private final AtomicLong executedBytes = new AtomicLong();
@@ -199,7 +197,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   @SuppressWarnings("unchecked") // a command's outcome is of the type it names
   <R> R execute(CommandId id, CatalogCommand<R> command, Duration atMost, long term) {
     try {
-      requireRunning();
+      var _ = division(); // Fails unless the catalog is running.
       space.admit(command);
     } catch (MillraceException e) {
       throw asNonFinalFailure(e);
@@ -219,12 +217,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   @Override
   public <R> R query(CatalogQuery<R> query) {
     DutyRun.progressed();
-    RaftDivision division = requireRunning().division();
-    return division.tables().read(view -> new Queries(view).execute(query));
-  }
-
-  RaftDivision division() {
-    return requireRunning().division();
+    return read(view -> new Queries(view).execute(query));
   }
 
   /// Sets the feature format (the version of the stored data) in which later entries are written.
@@ -242,9 +235,9 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     return config.voters() == CatalogConfig.Voters.RECORDED;
   }
 
-  private State.Running requireRunning() {
+  RaftDivision division() {
     return switch (state) {
-      case State.Running running -> running;
+      case State.Running running -> running.division();
       case State.Down down ->
           throw new MillraceException(
               down.why().code(), String.valueOf(down.why().getMessage()), down.why());
@@ -297,16 +290,13 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   /// Called when the Raft server can't continue. It runs on one of the server's own threads, and
   /// must not block.
   private void failed(Throwable failure) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (state instanceof State.Running running) {
         MillraceException why = asMillrace(config.folder(), failure);
         LOG.error("event=catalog-down reason=\"{}\"", String.valueOf(why.getMessage()), failure);
         state = new State.Down(running.division(), why);
-        changed.signalAll();
+        lock.notifyAll();
       }
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -314,21 +304,20 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   /// be closed.
   private void maintain() {
     while (true) {
-      lock.lock();
-      try {
+      synchronized (lock) {
         boolean urgent =
             state instanceof State.Down(RaftDivision failed, MillraceException why)
                 && failed != null;
         if (!urgent && !(state instanceof State.Closed)) {
-          awaitNextHousekeeping();
+          try {
+            awaitNextHousekeeping();
+          } catch (InterruptedException _) {
+            return;
+          }
         }
         if (state instanceof State.Closed) {
           return;
         }
-      } catch (InterruptedException e) {
-        return;
-      } finally {
-        lock.unlock();
       }
       try {
         step();
@@ -415,23 +404,17 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   /// the lock.
   private void awaitNextHousekeeping() throws InterruptedException {
     State before = state;
-    long leftNanos = TimeUnit.MILLISECONDS.toNanos(HOUSEKEEPING_MILLIS);
-    while (state.equals(before) && leftNanos > 0) {
-      leftNanos = changed.awaitNanos(leftNanos);
-    }
+    var _ = Waits.until(lock, () -> !state.equals(before), HOUSEKEEPING_INTERVAL, Clock.system());
   }
 
   /// Moves to the state `next`, unless the state has changed meanwhile, for example because the
   /// catalog was closed. In that case, the server that `next` holds is closed instead.
   private void replace(State expected, State next) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (state.equals(expected)) {
         state = next;
         return;
       }
-    } finally {
-      lock.unlock();
     }
     if (next instanceof State.Running running) {
       running.division().close();
@@ -440,7 +423,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
   @Override
   public Lineage lineage() {
-    return requireRunning().division().lineage();
+    return division().lineage();
   }
 
   /// Returns the highest id in use. New ids must sort after it, whatever the clock says.
@@ -455,18 +438,18 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
   @Override
   public Checkpoint exportCheckpoint(Path folder) {
-    if (requireRunning().division().lastApplied() <= 0) {
+    if (division().lastApplied() <= 0) {
       // A checkpoint needs at least one log entry, so append a no-op entry.
       execute(new CatalogCommand.Touch(Optional.of("checkpoint")));
     }
-    RaftDivision division = requireRunning().division();
+    RaftDivision division = division();
     checkpoint(division);
     return division.export(folder);
   }
 
   @Override
   public Since entriesSince(long index, long limitBytes) {
-    return requireRunning().division().entriesSince(index, limitBytes);
+    return division().entriesSince(index, limitBytes);
   }
 
   @Override
@@ -476,10 +459,9 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
   /// Reads the raw rows, in the same state that [#query] sees. Intended for checks and tools.
   public <R> R read(Function<CatalogView, R> reader) {
-    State.Running running = requireRunning();
     // No read barrier is needed with a single voter: only this node acknowledges commands, and it
     // does so after executing them. With several voters, the caller needs a read barrier first.
-    return running.division().tables().read(reader);
+    return division().tables().read(reader);
   }
 
   /// Takes a checkpoint now if anything has changed since the last checkpoint, and purges the log
@@ -487,7 +469,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   ///
   /// @throws MillraceException DISK_FULL, IO_ERROR, UNAVAILABLE
   public void checkpoint() {
-    checkpoint(requireRunning().division());
+    checkpoint(division());
   }
 
   private void checkpoint(RaftDivision division) {
@@ -499,7 +481,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   ///
   /// @throws MillraceException CORRUPT_CATALOG with the file's name
   public void verify() {
-    requireRunning().division().tables().verify();
+    division().tables().verify();
   }
 
   /// Executes the entries that are already in the log, and then stops. Queued commands fail with
@@ -507,16 +489,13 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   @Override
   public void close() {
     State last;
-    lock.lock();
-    try {
+    synchronized (lock) {
       last = state;
       if (last instanceof State.Closed) {
         return;
       }
       state = new State.Closed();
-      changed.signalAll();
-    } finally {
-      lock.unlock();
+      lock.notifyAll();
     }
     sender.close();
     batcher.failWaiting(ErrorCode.UNAVAILABLE, "catalog: it is closing: try again later");

@@ -55,7 +55,7 @@ final class RatisTimeouts implements DivisionProperties {
     return field;
   }
 
-  private static TimeDuration time(Duration time) {
+  static TimeDuration time(Duration time) {
     return TimeDuration.valueOf(time.toMillis(), TimeUnit.MILLISECONDS);
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.model.MasterId;
+import dev.millrace.wire.Crc;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,7 +15,6 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Properties;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -167,11 +167,9 @@ final class VoteFiles {
   }
 
   private static byte[] withChecksum(byte[] content) {
-    CRC32C crc = new CRC32C();
-    crc.update(content);
     return ByteBuffer.allocate(content.length + Integer.BYTES)
         .put(content)
-        .putInt((int) crc.getValue())
+        .putInt(Crc.of(content, 0, content.length))
         .array();
   }
 

@@ -9,7 +9,6 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /// The lease that makes this node the primary balancer (job scheduler), as its holder sees it. An
@@ -78,16 +77,8 @@ public final class HeldLease {
   }
 
   private synchronized boolean await(BooleanSupplier condition, Duration timeout) {
-    long endNanos = clock.nanoTime() + timeout.toNanos();
     try {
-      while (!condition.getAsBoolean()) {
-        long leftNanos = endNanos - clock.nanoTime();
-        if (leftNanos <= 0) {
-          return false;
-        }
-        TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
-      }
-      return true;
+      return Waits.until(this, condition, timeout, clock);
     } catch (InterruptedException e) {
       throw Waits.interrupted("balancer: interrupted while waiting for its lease: try again", e);
     }

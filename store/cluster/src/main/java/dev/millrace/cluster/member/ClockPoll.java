@@ -14,7 +14,6 @@ import dev.millrace.net.peer.Procedures;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,13 +29,7 @@ import java.util.stream.Stream;
 /// no leader, so it works before the first election. Thread-safe.
 public final class ClockPoll implements Registration {
   private static final Procedure<Done, Long> READ =
-      new Procedure<>(
-          Service.LINES,
-          "clock",
-          Codec.NOTHING,
-          new Codec<>(
-              millis -> ByteBuffer.allocate(Long.BYTES).putLong(millis).array(),
-              bytes -> ByteBuffer.wrap(bytes).getLong()));
+      new Procedure<>(Service.LINES, "clock", Codec.NOTHING, Codec.LONG);
 
   private static final int MIN_VOTERS = 3;
   private static final Duration READ_EVERY = Duration.ofSeconds(3);

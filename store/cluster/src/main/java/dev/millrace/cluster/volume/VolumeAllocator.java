@@ -10,7 +10,6 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.net.VolumeLease;
-import dev.millrace.net.VolumeLeases;
 import dev.millrace.wire.volume.ChunkSet;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /// If too few failure domains (groups of nodes that can fail together) accept writes, a volume is
 /// opened with fewer members than its storage policy requires. This is called a *shortfall*. But if
 /// a needed node is only briefly unresponsive, the writer is told to retry (UNAVAILABLE) instead.
-final class VolumeAllocator implements VolumeLeases {
+final class VolumeAllocator {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeAllocator.class);
 
   /// Once a policy has this many open volumes, no more are opened just to use idle disks.
@@ -68,8 +67,7 @@ final class VolumeAllocator implements VolumeLeases {
     this.clock = clock;
   }
 
-  @Override
-  public Optional<Shortfall> shortfall(StoragePolicy policy, Set<VolumeId> volumes) {
+  Optional<Shortfall> shortfall(StoragePolicy policy, Set<VolumeId> volumes) {
     volumeTable.load();
     StorageHosts hosts = storage.hosts();
     return Shortfall.worst(
@@ -78,19 +76,12 @@ final class VolumeAllocator implements VolumeLeases {
                 volumeTable.find(id).flatMap(status -> status.shortfall(policy, hosts)).stream()));
   }
 
-  @Override
-  public StoragePolicy defaultPolicy() {
-    return StoragePolicy.AUTO;
-  }
-
-  @Override
-  public VolumeLease open(StoragePolicy policy, Set<NodeId> avoid) {
+  VolumeLease open(StoragePolicy policy, Set<NodeId> avoid) {
     return open(
         () -> VolumeRequirement.of(policy, avoid, storage.hosts()), /* writer= */ Optional.empty());
   }
 
-  @Override
-  public VolumeLease openFor(NodeId writer, StoragePolicy policy, Set<NodeId> avoid) {
+  VolumeLease openFor(NodeId writer, StoragePolicy policy, Set<NodeId> avoid) {
     return open(
         () -> VolumeRequirement.of(policy, avoid, storage.hosts().seenBy(writer, policy)),
         Optional.of(writer));
@@ -231,8 +222,7 @@ final class VolumeAllocator implements VolumeLeases {
   /// once, and BUSY is ignored. Any other failure, such as a lack of response, may be the writer's
   /// fault. It closes the volume only on a second report, or if the leader has also found that the
   /// member isn't ready.
-  @Override
-  public void reportFailure(VolumeLease lease, NodeId member, ErrorCode reason) {
+  void reportFailure(VolumeLease lease, NodeId member, ErrorCode reason) {
     Offer offer = offers.get(lease.volume().id());
     if (offer == null
         || offer.volume().epoch() != lease.volume().epoch()

@@ -288,7 +288,7 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
 
   @Override
   public StoragePolicy defaultPolicy() {
-    return allocator.defaultPolicy();
+    return StoragePolicy.AUTO;
   }
 
   /// Fails for an erasure code that has more shards (`members()`) than the cluster has failure
