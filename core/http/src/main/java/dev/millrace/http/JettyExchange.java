@@ -30,7 +30,6 @@ import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.HttpStream;
 import org.eclipse.jetty.server.Request;
-import org.eclipse.jetty.util.Blocker;
 import org.jspecify.annotations.Nullable;
 
 /// Implements [Exchange] for one Jetty request and its response.
@@ -345,14 +344,17 @@ final class JettyExchange implements Exchange {
       // not to reuse it.
       response.getHeaders().put(HttpFields.CONNECTION_CLOSE);
     }
-    boolean head = isHead();
+
     if (reply.status() != 204 && reply.status() != 304) {
       response.getHeaders().put(HttpHeader.CONTENT_LENGTH, reply.body().length);
     }
-    try (Blocker.Callback sent = Blocker.callback()) {
-      response.write(true, head ? ByteBuffer.allocate(0) : ByteBuffer.wrap(reply.body()), sent);
-      sent.block();
-      sentBytes = head ? 0 : reply.body().length;
+    sendWholeBody(isHead() ? new byte[0] : reply.body());
+  }
+
+  private void sendWholeBody(byte[] bytes) {
+    try {
+      ResponseBody.writeAndWait(response, /* last= */ true, ByteBuffer.wrap(bytes));
+      sentBytes = bytes.length;
     } catch (IOException e) {
       throw receiverGone(e);
     }
@@ -369,12 +371,7 @@ final class JettyExchange implements Exchange {
     }
     length.ifPresent(bytes -> response.getHeaders().put(HttpHeader.CONTENT_LENGTH, bytes));
     if (isHead()) {
-      try (Blocker.Callback sent = Blocker.callback()) {
-        response.write(true, ByteBuffer.allocate(0), sent);
-        sent.block();
-      } catch (IOException e) {
-        throw receiverGone(e);
-      }
+      sendWholeBody(new byte[0]);
       return;
     }
     ByteBuffer buffer = BUFFERS.take();

@@ -90,10 +90,13 @@ public final class Query {
             if (value >= min && value <= max && text.charAt(0) != '+') {
               return value;
             }
-          } catch (NumberFormatException e) {
-            throw notNumber(name, text, min, max);
+          } catch (NumberFormatException _) {
+            // Refused below.
           }
-          throw notNumber(name, text, min, max);
+          throw invalid(
+              name,
+              "'%s' is not a whole number from %s to %s: use a number in that range"
+                  .formatted(Text.printable(text), min, max));
         });
   }
 
@@ -123,13 +126,6 @@ public final class Query {
             throw e;
           }
         });
-  }
-
-  private static MillraceException notNumber(String name, String text, long min, long max) {
-    return invalid(
-        name,
-        "'%s' is not a whole number from %s to %s: use a number in that range"
-            .formatted(Text.printable(text), min, max));
   }
 
   private static MillraceException invalid(String name, String why) {

@@ -68,11 +68,15 @@ final class ResponseBody extends BlockOutput {
   }
 
   private void send(boolean last) throws IOException {
-    buffer.flip();
+    writeAndWait(response, last, buffer.flip());
+    buffer.clear();
+  }
+
+  /// Writes to the connection, and blocks until Jetty is done with `bytes`.
+  static void writeAndWait(Response response, boolean last, ByteBuffer bytes) throws IOException {
     try (Blocker.Callback sent = Blocker.callback()) {
-      response.write(last, buffer, sent);
+      response.write(last, bytes, sent);
       sent.block();
     }
-    buffer.clear();
   }
 }

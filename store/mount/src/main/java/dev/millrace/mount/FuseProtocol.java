@@ -37,38 +37,6 @@ final class FuseProtocol {
   /// The size of a buffer that holds any request or response.
   static final int BUFFER_BYTES = MAX_WRITE_BYTES + PAGE_BYTES;
 
-  // The request opcodes, from `enum fuse_opcode`.
-  private static final int LOOKUP = 1;
-  private static final int FORGET = 2;
-  private static final int GETATTR = 3;
-  private static final int SETATTR = 4;
-  private static final int READLINK = 5;
-  private static final int SYMLINK = 6;
-  private static final int MKNOD = 8;
-  private static final int MKDIR = 9;
-  private static final int UNLINK = 10;
-  private static final int RMDIR = 11;
-  private static final int RENAME = 12;
-  private static final int LINK = 13;
-  private static final int OPEN = 14;
-  private static final int READ = 15;
-  private static final int WRITE = 16;
-  private static final int STATFS = 17;
-  private static final int RELEASE = 18;
-  private static final int FSYNC = 20;
-  private static final int FLUSH = 25;
-  private static final int INIT = 26;
-  private static final int OPENDIR = 27;
-  private static final int READDIR = 28;
-  private static final int RELEASEDIR = 29;
-  private static final int ACCESS = 34;
-  private static final int CREATE = 35;
-  private static final int INTERRUPT = 36;
-  private static final int BATCH_FORGET = 42;
-  private static final int FALLOCATE = 43;
-  private static final int RENAME2 = 45;
-  private static final int COPY_FILE_RANGE = 47;
-
   private static final int IN_HEADER_BYTES = 40;
   private static final int OUT_HEADER_BYTES = 16;
   private static final int WRITE_IN_BYTES = 40;
@@ -137,7 +105,7 @@ final class FuseProtocol {
 
   /// Whether a request is a write that belongs in the [WriteQueues].
   boolean isQueued(ByteBuffer request) {
-    return options.cachesWrites() && request.getInt(4) == WRITE;
+    return options.cachesWrites() && FuseOpcode.of(request.getInt(4)) == FuseOpcode.WRITE;
   }
 
   /// Describes a WRITE request, which `run` performs.
@@ -154,10 +122,10 @@ final class FuseProtocol {
   int handle(ByteBuffer buffer) {
     // A request's header starts with the length (offset 0), opcode (4), request id (8) and node id
     // (16). A response's header has the length (0), negated error number (4) and request id (8).
-    int opcode = buffer.getInt(4);
+    FuseOpcode opcode = FuseOpcode.of(buffer.getInt(4));
     var request = new Request(buffer);
     int error = 0;
-    try (var _ = slowRequests.begin(operationName(opcode), request::path)) {
+    try (var _ = slowRequests.begin(opcode.label(), request::path)) {
       request.run(opcode);
     } catch (Errno.ErrnoException e) {
       error = e.errno().number();
@@ -165,42 +133,12 @@ final class FuseProtocol {
       onBug.accept(e);
       error = Errno.EIO.number();
     }
-    if (opcode == FORGET || opcode == BATCH_FORGET || opcode == INTERRUPT) {
+    if (!opcode.needsResponse()) {
       return 0;
     }
     int length = error == 0 ? request.out.position() : OUT_HEADER_BYTES;
     buffer.putInt(0, length).putInt(4, -error); // The request id is already in place.
     return length;
-  }
-
-  private static String operationName(int opcode) {
-    return switch (opcode) {
-      case LOOKUP -> "lookup";
-      case GETATTR -> "getattr";
-      case SETATTR -> "setattr";
-      case READLINK -> "readlink";
-      case SYMLINK -> "symlink";
-      case MKNOD -> "mknod";
-      case MKDIR -> "mkdir";
-      case UNLINK -> "unlink";
-      case RMDIR -> "rmdir";
-      case RENAME, RENAME2 -> "rename";
-      case LINK -> "link";
-      case OPEN -> "open";
-      case READ -> "read";
-      case WRITE -> "write";
-      case STATFS -> "statfs";
-      case RELEASE -> "release";
-      case FSYNC -> "fsync";
-      case FLUSH -> "flush";
-      case COPY_FILE_RANGE -> "copy_file_range";
-      case OPENDIR -> "opendir";
-      case READDIR -> "readdir";
-      case ACCESS -> "access";
-      case CREATE -> "create";
-      case FALLOCATE -> "fallocate";
-      default -> "other";
-    };
   }
 
   private static int treeNumber(long nodeId) {
@@ -258,7 +196,7 @@ final class FuseProtocol {
       this.out = buffer.duplicate().order(buffer.order()).clear().position(OUT_HEADER_BYTES);
     }
 
-    void run(int opcode) {
+    void run(FuseOpcode opcode) {
       switch (opcode) {
         case INIT -> init();
         case LOOKUP -> lookUp(fileName(in));

@@ -449,13 +449,7 @@ final class StoredFolder {
   }
 
   private ListRequest request(String head, String delimiter) {
-    return new ListRequest(
-        bucket,
-        head,
-        delimiter,
-        /* allVersions= */ false,
-        /* after= */ Optional.empty(),
-        Limits.PAGE_ENTRIES);
+    return ListRequest.all(bucket, head).delimitedBy(delimiter);
   }
 
   private ListPage page(String path, ListRequest request) {

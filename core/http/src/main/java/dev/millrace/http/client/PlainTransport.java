@@ -1,6 +1,7 @@
 package dev.millrace.http.client;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Quietly;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
@@ -80,11 +81,6 @@ final class PlainTransport implements Transport {
 
   @Override
   public void close() {
-    try {
-      channel.close();
-    } catch (IOException e) {
-      // The connection is gone in any case, and no one needs it any more.
-      return;
-    }
+    Quietly.close(channel);
   }
 }
