@@ -19,4 +19,10 @@ public record VersionWriteSpec(
     int piece,
     boolean allowInline,
     boolean md5,
-    boolean requireFull) {}
+    boolean requireFull) {
+  /// Describes a version of one piece that is stored in chunks however small it is.
+  public static VersionWriteSpec inChunks(
+      BucketName bucket, ObjectKey key, VersionId version, WrappedKey dataKey, boolean md5) {
+    return new VersionWriteSpec(bucket, key, version, dataKey, 0, false, md5, false);
+  }
+}

@@ -2,24 +2,22 @@ package dev.millrace.workflow;
 
 import dev.millrace.base.Clock;
 import dev.millrace.client.Files;
+import dev.millrace.client.ForwardingFiles;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.operation.WorkflowOperations.Layout;
 import dev.millrace.client.operation.WorkflowOperations.WorkFolder;
 import dev.millrace.client.operation.WorkflowReportOperations;
 import dev.millrace.client.operation.WorkflowReportOperations.Change;
-import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.KeyScope;
-import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
 import java.io.InputStream;
@@ -39,7 +37,7 @@ import java.util.regex.Pattern;
 /// is the evidence by which the run's results and intermediate files are later told from other
 /// people's files. It also recognizes the engines' work folders, so that it doesn't matter how the
 /// user has configured them, or whether a script started the engine. Thread-safe.
-public final class JournalingFiles implements Files {
+public final class JournalingFiles extends ForwardingFiles {
   /// Beyond this number of unreported changes, further files count as someone else's.
   private static final int MAX_CHANGES = 1_000_000;
 
@@ -77,7 +75,8 @@ public final class JournalingFiles implements Files {
     return lease;
   }
 
-  private Files files() {
+  @Override
+  protected Files delegate() {
     lease.check();
     return files;
   }
@@ -119,13 +118,13 @@ public final class JournalingFiles implements Files {
 
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
-    return note(files().put(request, body), Optional.empty());
+    return note(delegate().put(request, body), Optional.empty());
   }
 
   @Override
   public ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
-    return note(files().copy(source, bucket, key, file), Optional.empty());
+    return note(delegate().copy(source, bucket, key, file), Optional.empty());
   }
 
   @Override
@@ -133,17 +132,19 @@ public final class JournalingFiles implements Files {
     boolean isTemporary =
         KeyScope.of(bucket, key).withAncestors().stream()
             .anyMatch(it -> temporary.contains(it.path()));
-    return note(files().delete(bucket, key, current), isTemporary ? current : Optional.empty());
+    return note(delegate().delete(bucket, key, current), isTemporary ? current : Optional.empty());
   }
 
   @Override
   public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
-    return note(files().setAttributes(current, file), Optional.of(current.version().orElseThrow()));
+    return note(
+        delegate().setAttributes(current, file), Optional.of(current.version().orElseThrow()));
   }
 
   @Override
   public ObjectInfo move(ObjectRef current, BucketName bucket, ObjectKey key) {
-    return note(files().move(current, bucket, key), Optional.of(current.version().orElseThrow()));
+    return note(
+        delegate().move(current, bucket, key), Optional.of(current.version().orElseThrow()));
   }
 
   /// The new versions come in the order of their keys, so a listing gives their sources.
@@ -151,7 +152,7 @@ public final class JournalingFiles implements Files {
   public List<VersionId> moveFolder(BucketName bucket, String from, String to) {
     List<VersionId> sources =
         ListRequest.all(bucket, from).entries(this::list).map(Listed::version).toList();
-    List<VersionId> moved = files().moveFolder(bucket, from, to);
+    List<VersionId> moved = delegate().moveFolder(bucket, from, to);
     if (moved.size() == sources.size()) {
       for (int i = 0; i < moved.size(); i++) {
         changes.offer(new Change(moved.get(i), Optional.of(sources.get(i))));
@@ -161,47 +162,7 @@ public final class JournalingFiles implements Files {
   }
 
   @Override
-  public ListPage list(ListRequest request) {
-    return files().list(request);
-  }
-
-  @Override
-  public ObjectInfo stat(ObjectRef ref) {
-    return files().stat(ref);
-  }
-
-  @Override
   public OpenObject open(ObjectRef ref, ByteRange range) {
-    return files().open(ref, range);
-  }
-
-  @Override
-  public OpenObject openPart(ObjectRef version, ByteRange range) {
-    return files().openPart(version, range);
-  }
-
-  @Override
-  public List<VersionInfo> versions(BucketName bucket, ObjectKey key) {
-    return files().versions(bucket, key);
-  }
-
-  @Override
-  public void destroy(ObjectRef ref) {
-    files().destroy(ref);
-  }
-
-  @Override
-  public List<Bucket> buckets() {
-    return files().buckets();
-  }
-
-  @Override
-  public Bucket createBucket(BucketName name, Optional<StoragePolicy> policy) {
-    return files().createBucket(name, policy);
-  }
-
-  @Override
-  public void deleteBucket(BucketName name) {
-    files().deleteBucket(name);
+    return delegate().open(ref, range);
   }
 }

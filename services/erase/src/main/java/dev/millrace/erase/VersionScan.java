@@ -6,11 +6,9 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ContentTag;
 import dev.millrace.model.JobId;
 import dev.millrace.model.KeyScope;
-import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ProgramFiles;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.SourceRecords.Source;
 import dev.millrace.net.Catalog;
 import dev.millrace.wire.crypto.MasterKeys;
@@ -38,8 +36,7 @@ record VersionScan(
   /// Streams the versions of all buckets, except for the bucket that holds the catalog's snapshots.
   /// It borrows the query for master key rotation, which lists every version when given "any key".
   static Stream<StoredVersion> all(Catalog catalog) {
-    return Page.<StoredVersion>stream(
-            last -> catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(last.map(ObjectRef::of))))
+    return CatalogQuery.VersionsToRewrap.all(catalog::query)
         .filter(version -> !version.bucket().equals(BucketName.CATALOG));
   }
 

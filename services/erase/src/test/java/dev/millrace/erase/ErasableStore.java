@@ -45,7 +45,6 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.ObjectCondition;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.catalog.SourceRecords.Source;
@@ -417,8 +416,7 @@ final class ErasableStore extends MemoryEngine {
   }
 
   private static Stream<StoredVersion> versions(Catalog catalog) {
-    return Page.<StoredVersion>stream(
-            last -> catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(last.map(ObjectRef::of))))
+    return CatalogQuery.VersionsToRewrap.all(catalog::query)
         .filter(version -> !version.bucket().equals(BucketName.CATALOG));
   }
 

@@ -19,13 +19,13 @@ import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.duty.DutyRun;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -158,8 +158,7 @@ public final class ChunkRewriter {
     }
   }
 
-  /// Scans all versions, and groups those that have chunks to rewrite. Despite its name, the query
-  /// `VersionsToRewrap.ofAnyKey` simply lists every version.
+  /// Scans all versions, and groups those that have chunks to rewrite.
   private Map<Group, List<ObjectRef>> search(Map<VolumeId, Set<StoragePolicy>> volumes) {
     // Skip the system buckets, which hold the parts of unfinished uploads. An upload builds its
     // file from chunk lists that it read earlier, so those chunks must not be replaced in the
@@ -170,31 +169,29 @@ public final class ChunkRewriter {
             .collect(Collectors.toMap(Bucket::name, Bucket::policy));
     Map<Group, List<ObjectRef>> groups = new LinkedHashMap<>();
     int found = 0;
-    Optional<ObjectRef> after = Optional.empty();
-    do {
-      Page<StoredVersion> page = catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(after));
-      for (StoredVersion version : page.entries()) {
-        StoragePolicy policy = policies.get(version.bucket());
-        // A version with a customer-provided key (SSE-C) can't be rewritten, because no node has
-        // the key.
-        if (policy == null || version.stored().details().encryption().byCustomer()) {
-          continue;
-        }
-        Group group =
-            group(version, policy, volumes)
-                .filter(it -> !skippedUntilNanos.containsKey(it))
-                .orElse(null);
-        // After MAX_VERSIONS, start no new groups, but keep adding to the existing ones so that
-        // copies stay together. A group holds at most one page of versions.
-        if (group != null
-            && (found < MAX_VERSIONS || groups.containsKey(group))
-            && groups.getOrDefault(group, List.of()).size() < Limits.PAGE_ENTRIES) {
-          groups.computeIfAbsent(group, _ -> new ArrayList<>()).add(ObjectRef.of(version));
-          found++;
-        }
+    Iterator<StoredVersion> versions = CatalogQuery.VersionsToRewrap.all(catalog::query).iterator();
+    while (versions.hasNext()) {
+      StoredVersion version = versions.next();
+      StoragePolicy policy = policies.get(version.bucket());
+      // A version with a customer-provided key (SSE-C) can't be rewritten, because no node has
+      // the key.
+      if (policy == null || version.stored().details().encryption().byCustomer()) {
+        continue;
       }
-      after = page.last() ? Optional.empty() : Optional.of(ObjectRef.of(page.entries().getLast()));
-    } while (after.isPresent());
+      Group group =
+          group(version, policy, volumes)
+              .filter(it -> !skippedUntilNanos.containsKey(it))
+              .orElse(null);
+      // After MAX_VERSIONS, start no new groups, but keep adding to the existing ones so that
+      // copies stay together. A group holds at most one page of versions.
+      if (group != null
+          && (found < MAX_VERSIONS || groups.containsKey(group))
+          && groups.getOrDefault(group, List.of()).size() < Limits.PAGE_ENTRIES) {
+        groups.computeIfAbsent(group, _ -> new ArrayList<>()).add(ObjectRef.of(version));
+        found++;
+      }
+    }
+
     return groups;
   }
 

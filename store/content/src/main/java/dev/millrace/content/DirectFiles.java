@@ -8,21 +8,18 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.FileBody;
 import dev.millrace.client.Files;
 import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.ForwardingFiles;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.Plans;
 import dev.millrace.client.SparseFiles;
 import dev.millrace.content.EncryptedContentWriter.Parts;
-import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.FileAttributes;
-import dev.millrace.model.ListPage;
-import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
 import dev.millrace.model.catalog.Page;
@@ -36,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// to and from the storage nodes. For each such transfer it asks a *gateway* (a node that serves
 /// clients) for a plan ([Plans]), which lists the nodes, access tokens and encryption key to use.
 /// Everything else goes through the gateway. So does a transfer whose plan fails, if the gateway
-/// may still succeed. Thread-safe.
-public final class DirectFiles implements Files {
+/// may still succeed, and so does `openPart`, whose ranges are too short to be worth a plan.
+/// Thread-safe.
+public final class DirectFiles extends ForwardingFiles {
   /// The size from which a direct transfer is worth the cost of a plan and extra connections.
   public static final long WORTHWHILE_BYTES = 2L * Limits.CHUNK_BYTES;
 
@@ -57,6 +55,11 @@ public final class DirectFiles implements Files {
   }
 
   @Override
+  protected Files delegate() {
+    return gateway;
+  }
+
+  @Override
   public Files batching() {
     return new DirectFiles(gateway.batching(), plans, minDirectBytes);
   }
@@ -68,9 +71,7 @@ public final class DirectFiles implements Files {
       Clock clock = Clock.system();
       parts =
           EncryptedContentStore.parts(
-              EncryptedContentStore.newPool(),
-              new IdSource(clock, new SecureRandom()),
-              new ActiveWriters(clock));
+              EncryptedContentStore.newPool(), new IdSource(clock, new SecureRandom()), clock);
     }
     return parts;
   }
@@ -126,13 +127,6 @@ public final class DirectFiles implements Files {
     };
   }
 
-  /// Always reads through the gateway. Callers use this method to fetch a file as a series of
-  /// ranges, and those are too short to be worth a plan.
-  @Override
-  public OpenObject openPart(ObjectRef version, ByteRange range) {
-    return gateway.openPart(version, range);
-  }
-
   /// Asks for a plan for even a single byte, because only a direct read collects statistics.
   @Override
   public OpenObject openWithStats(ObjectRef ref, ByteRange range) {
@@ -140,38 +134,8 @@ public final class DirectFiles implements Files {
   }
 
   @Override
-  public Bucket createBucket(BucketName name, Optional<StoragePolicy> policy) {
-    return gateway.createBucket(name, policy);
-  }
-
-  @Override
-  public void deleteBucket(BucketName name) {
-    gateway.deleteBucket(name);
-  }
-
-  @Override
-  public List<Bucket> buckets() {
-    return gateway.buckets();
-  }
-
-  @Override
   public List<ObjectRef> lost(List<ObjectRef> versions) {
     return gateway.lost(versions);
-  }
-
-  @Override
-  public ObjectInfo stat(ObjectRef ref) {
-    return gateway.stat(ref);
-  }
-
-  @Override
-  public ListPage list(ListRequest request) {
-    return gateway.list(request);
-  }
-
-  @Override
-  public List<VersionInfo> versions(BucketName bucket, ObjectKey key) {
-    return gateway.versions(bucket, key);
   }
 
   @Override
@@ -183,11 +147,6 @@ public final class DirectFiles implements Files {
   @Override
   public DeleteMarker delete(BucketName bucket, ObjectKey key, Optional<VersionId> current) {
     return gateway.delete(bucket, key, current);
-  }
-
-  @Override
-  public void destroy(ObjectRef ref) {
-    gateway.destroy(ref);
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.Extent;
@@ -20,7 +21,8 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -185,13 +187,10 @@ final class EncryptedContentReader implements ContentReader {
   private final class Fetch {
     private final Piece piece;
     private final byte[] encrypted;
-    private final ReadAhead<MillraceException> outcome;
+    private final FutureTask<Boolean> task;
 
     /// Receives the plaintext if the fetching thread also decrypts the piece; otherwise null.
     private final byte @Nullable [] plain;
-
-    /// Whether `plain` holds the whole verified piece. Read it only after `outcome` has completed.
-    private boolean decrypted;
 
     Fetch(Piece piece, byte[] encrypted, boolean readAhead) {
       this.piece = piece;
@@ -203,22 +202,33 @@ final class EncryptedContentReader implements ContentReader {
               ? ciphers.apply(extent.chunk(), extent.lengthBytes())
               : null;
       this.plain = fetchCipher == null ? null : pool.tryAcquire(Size.of(encrypted)).orElse(null);
-      this.outcome =
-          readAhead
-              ? ReadAhead.start(() -> run(fetchCipher))
-              : ReadAhead.runInline(() -> run(fetchCipher));
+      this.task = new FutureTask<>(() -> run(fetchCipher));
+      if (readAhead) {
+        Thread.ofVirtual().name("millrace-read-ahead").start(task);
+      } else {
+        task.run();
+      }
     }
 
-    private Optional<MillraceException> run(@Nullable ChunkCipher decryptor) {
+    /// Fetches the piece, and returns whether `plain` now holds all of it, verified.
+    private boolean run(@Nullable ChunkCipher decryptor) {
+      read(piece, encrypted, _ -> {});
+      return decryptor != null
+          && plain != null
+          && decryptsCleanly(() -> decryptAll(decryptor, plain));
+    }
+
+    /// Waits for [#run], and returns its result.
+    private boolean await() {
       try {
-        read(piece, encrypted, _ -> {});
-        decrypted =
-            decryptor != null
-                && plain != null
-                && decryptsCleanly(() -> decryptAll(decryptor, plain));
-        return Optional.empty();
-      } catch (MillraceException e) {
-        return Optional.of(e);
+        return task.get();
+      } catch (InterruptedException e) {
+        throw Waits.interrupted("read: interrupted while waiting for storage: try again", e);
+      } catch (ExecutionException e) {
+        throw e.getCause() instanceof MillraceException failure
+            ? failure
+            : new MillraceException(
+                ErrorCode.BUG, "read: failed (" + e.getCause() + "): report it", e);
       }
     }
 
@@ -236,10 +246,7 @@ final class EncryptedContentReader implements ContentReader {
     /// Writes the piece to the sink. If it fails authentication, it is read again, trying every
     /// node that stores the chunk.
     void writeTo(OutputStream sink) {
-      Optional<MillraceException> failure = outcome.await();
-      if (failure.isPresent()) {
-        throw failure.get();
-      }
+      boolean decrypted = await();
       Written written = new Written(sink);
       if (decrypted && plain != null) {
         write(sink, plain, piece.from() % Limits.FRAME_BYTES, piece.length());
@@ -251,7 +258,8 @@ final class EncryptedContentReader implements ContentReader {
     /// Waits until the fetch has stopped using its buffers, and returns the ciphertext buffer for
     /// reuse.
     byte[] finish() {
-      outcome.finish();
+      // `writeTo` reports a failure, unless the transfer has already failed.
+      Waits.forEnd(task);
       if (plain != null) {
         pool.release(plain);
       }

@@ -123,13 +123,14 @@ public final class EncryptedContentStore implements ContentStore {
   }
 
   /// Creates the resources that all writers share.
-  static EncryptedContentWriter.Parts parts(BufferPool pool, IdSource ids, ActiveWriters writers) {
+  static EncryptedContentWriter.Parts parts(BufferPool pool, IdSource ids, Clock clock) {
     // An *early* chunk is sent while it is still being filled. Such chunks may use a quarter of the
     // pool's budget, counted in frames. The limit protects the receiving nodes: each has only about
     // half a pool's worth of memory, for the chunks of all writers together.
     int earlyFrames = (int) (pool.ceilingBytes(BufferPool.Size.SMALL) / 4 / Limits.FRAME_BYTES);
     ThreadPoolExecutor md5 = newMd5Pool(Runtime.getRuntime().availableProcessors());
-    return new EncryptedContentWriter.Parts(pool, ids, md5, writers, new Semaphore(earlyFrames));
+    return new EncryptedContentWriter.Parts(
+        pool, ids, md5, new ActiveWriters(clock), new Semaphore(earlyFrames));
   }
 
   /// Creates the MD5 thread pool, whose threads exit when idle.

@@ -3,7 +3,6 @@ package dev.millrace.content;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.IdSource;
-import dev.millrace.base.Limits;
 import dev.millrace.content.erased.ErasedList;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ListRequest;
@@ -34,10 +33,7 @@ public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids
 
   /// The versions of the file, newest first.
   public List<Listed> versions() {
-    var request =
-        new ListRequest(
-            BucketName.CATALOG, KEY.value(), "", true, Optional.empty(), Limits.PAGE_ENTRIES);
-    return catalog.query(new CatalogQuery.ListObjects(request)).entries();
+    return catalog.list(ListRequest.versions(BucketName.CATALOG, KEY.value())).entries();
   }
 
   /// Rewrites the file if the catalog's list has entries that haven't been copied to it yet.
@@ -67,15 +63,12 @@ public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids
     // The last four arguments mean: a single piece, never inline in the catalog, with an MD5, and
     // accepted with fewer copies than the policy requires.
     var writeSpec =
-        new VersionWriteSpec(
+        VersionWriteSpec.inChunks(
             BucketName.CATALOG,
             KEY,
             new VersionId(ids.timeOrdered()),
             content.newDataKey(),
-            0,
-            false,
-            true,
-            false);
+            /* md5= */ true);
     ContentWriter writer = content.write(writeSpec);
     try {
       var bytes = new ByteArrayOutputStream();

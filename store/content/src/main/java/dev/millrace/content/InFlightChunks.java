@@ -137,14 +137,8 @@ final class InFlightChunks {
   synchronized Manifest awaitManifest() {
     awaitAtMost(0);
     throwIfFailed();
-    List<Extent> arrived = new ArrayList<>(extents.size());
-    for (Extent extent : extents) {
-      if (extent == null) {
-        throw new IllegalStateException("bug: a chunk neither arrived nor failed");
-      }
-      arrived.add(extent);
-    }
-    return allocator.manifest(arrived);
+    // Nothing has failed, so every chunk has arrived.
+    return allocator.manifest(extents.stream().map(Objects::requireNonNull).toList());
   }
 
   /// Waits for the chunks in flight, and then frees all of the writer's chunks.

@@ -284,22 +284,15 @@ public final class MultipartRows {
   }
 
   private void eachPage(String prefix, String delimiter, Consumer<ListPage> action) {
-    Optional<ListRequest.Cursor> after = Optional.empty();
-    do {
-      var query =
-          new CatalogQuery.ListObjects(
-              new ListRequest(
-                  BucketName.UPLOADS,
-                  prefix,
-                  delimiter,
-                  /* allVersions= */ true,
-                  after,
-                  Limits.PAGE_ENTRIES));
+    ListRequest first = ListRequest.versions(BucketName.UPLOADS, prefix).delimitedBy(delimiter);
+    Optional<ListRequest> next = Optional.of(first);
+    while (next.isPresent()) {
+      ListRequest request = next.get();
       Optional<ListPage> page =
-          Failures.emptyOn(ErrorCode.NO_SUCH_BUCKET, () -> catalog.query(query));
+          Failures.emptyOn(ErrorCode.NO_SUCH_BUCKET, () -> catalog.list(request));
       page.ifPresent(action);
-      after = page.flatMap(ListPage::next);
-    } while (after.isPresent());
+      next = page.flatMap(ListPage::next).map(first::from);
+    }
   }
 
   private static String recordKey(long bucketId, String key, VersionId id) {

@@ -64,15 +64,7 @@ record OpenMultipart(
     // A part is never stored inline in the catalog, because `complete` needs its chunks. The write
     // is accepted even with fewer copies than the policy requires.
     var writeSpec =
-        new VersionWriteSpec(
-            bucket,
-            recoveryName(number),
-            id,
-            head.key(),
-            /* piece= */ 0,
-            /* allowInline= */ false,
-            /* md5= */ true,
-            /* requireFull= */ false);
+        VersionWriteSpec.inChunks(bucket, recoveryName(number), id, head.key(), /* md5= */ true);
     // `id()` is the upload's id, and `id` is that of the part's version. The commit fails with
     // INPUT_CHANGED if the upload has been completed or aborted in the meantime.
     try {

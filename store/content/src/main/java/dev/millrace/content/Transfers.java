@@ -43,7 +43,7 @@ public final class Transfers {
     this.reads = new ChunkReads(map, nodes, pool);
     this.placing =
         new LeasedChunkAllocator.Parts(leases, nodes, map, new ReplicaWriter(nodes), ids);
-    this.writing = EncryptedContentStore.parts(pool, ids, new ActiveWriters(clock));
+    this.writing = EncryptedContentStore.parts(pool, ids, clock);
   }
 
   /// Opens content for reading, with the given keys and permissions.

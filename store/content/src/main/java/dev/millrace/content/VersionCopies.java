@@ -202,15 +202,7 @@ final class VersionCopies {
   private Stored writeAgain(
       StoredVersion from, ContentReader reader, BucketName bucket, ObjectKey key, VersionId id) {
     var writeSpec =
-        new VersionWriteSpec(
-            bucket,
-            key,
-            id,
-            content.newDataKey(),
-            /* piece= */ 0,
-            /* allowInline= */ false,
-            /* md5= */ false,
-            /* requireFull= */ false);
+        VersionWriteSpec.inChunks(bucket, key, id, content.newDataKey(), /* md5= */ false);
     Stored source = from.stored();
     LOG.info(
         "event=copy-writes-bytes bucket={} version={} bytes={}",

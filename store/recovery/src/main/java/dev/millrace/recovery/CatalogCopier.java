@@ -6,7 +6,6 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.FolderTree;
 import dev.millrace.base.IdSource;
-import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogBackup;
 import dev.millrace.content.ContentStore;
@@ -16,7 +15,6 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.CatalogTag;
 import dev.millrace.model.Content;
 import dev.millrace.model.Extent;
-import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.Manifest;
@@ -28,7 +26,6 @@ import dev.millrace.model.VersionWriteSpec;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.LostChunks;
@@ -259,14 +256,7 @@ public final class CatalogCopier {
     if (erasedLists.isEmpty()) {
       return false;
     }
-    var lineagePrefixes =
-        new ListRequest(
-            BucketName.CATALOG,
-            /* prefix= */ "life/",
-            /* delimiter= */ "/",
-            /* allVersions= */ false,
-            /* after= */ Optional.empty(),
-            Limits.PAGE_ENTRIES);
+    var lineagePrefixes = ListRequest.all(BucketName.CATALOG, "life/").delimitedBy("/");
     LongSummaryStatistics checkpointTimes =
         catalog.list(lineagePrefixes).commonPrefixes().stream()
             .flatMap(life -> copies(ListRequest.all(BucketName.CATALOG, life + "checkpoint/")))
@@ -382,15 +372,8 @@ public final class CatalogCopier {
     WrappedKey key = content.newDataKey();
     ContentWriter writer =
         content.write(
-            new VersionWriteSpec(
-                BucketName.CATALOG,
-                name.key(),
-                version,
-                key,
-                /* piece= */ 0,
-                /* allowInline= */ false,
-                /* md5= */ false,
-                /* requireFull= */ false));
+            VersionWriteSpec.inChunks(
+                BucketName.CATALOG, name.key(), version, key, /* md5= */ false));
 
     try {
       body.writeTo(new WriterSink(writer, beforeEachWrite));
@@ -432,16 +415,8 @@ public final class CatalogCopier {
 
   /// Lists the copies in the order of their keys, one page at a time.
   private Stream<Copy> copies(ListRequest first) {
-    return Page.<Listed>stream(
-            last -> {
-              ListRequest request =
-                  last.map(listed ->
-                          first.from(
-                              new ListRequest.Cursor(listed.key().value(), Optional.empty())))
-                      .orElse(first);
-              ListPage page = catalog.list(request);
-              return new Page<>(page.entries(), page.next().isEmpty());
-            })
+    return first
+        .entries(catalog::list)
         .flatMap(listed ->
             CopyName.of(listed.key(), listed.version())
                 .map(name -> new Copy(name, listed.version(), listed.sizeBytes()))

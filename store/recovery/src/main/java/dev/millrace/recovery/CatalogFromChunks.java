@@ -1,6 +1,7 @@
 package dev.millrace.recovery;
 
 import dev.millrace.base.Digests;
+import dev.millrace.base.Failures;
 import dev.millrace.base.FolderTree;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
@@ -22,7 +23,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Rebuilds a catalog from the recovery headers of the chunks, each of which records the file that
 /// its chunk belongs to. This is the last resort, because the headers lack much of what a catalog
@@ -130,8 +130,8 @@ public final class CatalogFromChunks {
       CatalogCopy.of(salvaged).ifPresent(copy -> found.lineages.add(copy.name().lineage()));
       return;
     }
-    @Nullable String md5 = md5(salvaged);
-    if (md5 == null) {
+    Optional<String> md5 = Failures.emptyOn(RecoveryParts.MISSING_OR_DAMAGED, () -> md5(salvaged));
+    if (md5.isEmpty()) {
       found.unreadable++;
       return;
     }
@@ -144,7 +144,7 @@ public final class CatalogFromChunks {
             salvaged.key(),
             salvaged.version(),
             IdSource.millis(salvaged.version().value()),
-            RecoveryParts.stored(salvaged, md5)));
+            RecoveryParts.stored(salvaged, md5.get())));
     found.versions++;
   }
 
@@ -182,16 +182,8 @@ public final class CatalogFromChunks {
         .orElse(0);
   }
 
-  /// The MD5 of the bytes, or null when they can't be read.
-  private @Nullable String md5(Salvaged salvaged) {
+  private String md5(Salvaged salvaged) {
     Stored stored = RecoveryParts.stored(salvaged, /* etag= */ "");
-    try {
-      return Digests.md5Hex(sink -> content.open(stored).transferTo(0, stored.sizeBytes(), sink));
-    } catch (MillraceException e) {
-      if (RecoveryParts.isMissingOrDamaged(e)) {
-        return null;
-      }
-      throw e;
-    }
+    return Digests.md5Hex(sink -> content.open(stored).transferTo(0, stored.sizeBytes(), sink));
   }
 }

@@ -230,17 +230,12 @@ public final class CatalogRecovery {
   }
 
   private boolean readable(CatalogCopy copy) {
-    try (InputStream bytes = stream(copy)) {
-      bytes.transferTo(OutputStream.nullOutputStream());
-      return true;
-    } catch (MillraceException e) {
-      if (RecoveryParts.isMissingOrDamaged(e)) {
-        return false;
-      }
-      throw e;
-    } catch (IOException e) {
-      throw CatalogLocation.failed(e);
-    }
+    return Failures.tolerating(
+        RecoveryParts.MISSING_OR_DAMAGED,
+        () ->
+            open(copy)
+                .transferTo(
+                    0, copy.content().manifest().sizeBytes(), OutputStream.nullOutputStream()));
   }
 
   /// Finds the copies in `scope`, and passes them to `action` in log order, without those known to
@@ -432,7 +427,7 @@ public final class CatalogRecovery {
   }
 
   private void unpack(CatalogCopy checkpoint, Path target) throws IOException {
-    try (InputStream archive = stream(checkpoint)) {
+    try (InputStream archive = open(checkpoint).stream()) {
       FolderArchive.read(archive, target);
     } catch (MillraceException e) {
       throw failureOf(checkpoint, e);
@@ -454,7 +449,7 @@ public final class CatalogRecovery {
   }
 
   private List<CatalogBackup.Entry> entries(CatalogCopy copy) {
-    try (InputStream log = stream(copy)) {
+    try (InputStream log = open(copy).stream()) {
       return LogCopy.decode(log);
     } catch (IOException e) {
       throw new DamagedCopy(copy, e);
@@ -469,9 +464,8 @@ public final class CatalogRecovery {
     return RecoveryParts.isMissingOrDamaged(failure) ? new DamagedCopy(copy, failure) : failure;
   }
 
-  private InputStream stream(CatalogCopy copy) {
-    ContentReader reader = content.open(RecoveryParts.stored(copy.content(), /* etag= */ ""));
-    return reader.stream();
+  private ContentReader open(CatalogCopy copy) {
+    return content.open(RecoveryParts.stored(copy.content(), /* etag= */ ""));
   }
 
   private static MillraceException tooEarly(CopyHistory history, Instant moment) {

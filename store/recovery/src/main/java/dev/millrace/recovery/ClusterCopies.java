@@ -20,6 +20,7 @@ import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.crypto.RecoveryCodec;
 import dev.millrace.wire.crypto.RecoveryHeader;
+import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.proto.RestoreClusterInfo;
 import dev.millrace.wire.restore.RestoreCalls;
 import dev.millrace.wire.volume.ShardHeader;
@@ -33,7 +34,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,10 +69,6 @@ public final class ClusterCopies {
 
   /// Records which volumes were seen on which nodes, for [#addLaterVolumes].
   private final LaterVolumes volumes = new LaterVolumes();
-
-  /// The nodes that can list just the chunks whose ids are tagged as part of a catalog copy. Any
-  /// other node has to list all its chunks.
-  private final Set<NodeId> nodesSupportingTags = new HashSet<>();
 
   /// The chunks that haven't been read successfully yet, each with the key of the catalog copy that
   /// it belongs to.
@@ -154,9 +150,7 @@ public final class ClusterCopies {
     }
     respondingNodes.add(node);
     info.getAbsentDisksList().forEach(path -> absentDisks.add(path + " of node " + node.brief()));
-    if (info.getFindsTagged()) {
-      nodesSupportingTags.add(node);
-    }
+
     // This master's cluster map may be too old to list all storage nodes. So count every storage
     // node that `node` knows as missing for now. The constructor removes those that responded.
     info.getStorageNodesList().forEach(id -> missing.add(NodeId.parse(id)));
@@ -179,26 +173,24 @@ public final class ClusterCopies {
   ///
   /// @param scratch a folder for temporary files
   public void collectTagged(Disks target, Path scratch) {
-    collect(nodesSupportingTags, target, scratch);
+    collect(RestoreCalls.TAGGED_HEADERS, target, scratch);
   }
 
   /// Stores the chunks of all catalog copies in `target`, including untagged ones. This has to read
   /// the headers of all chunks on all nodes.
   public void collectAll(Disks target, Path scratch) {
-    collect(/* onlyTagged= */ Set.of(), target, scratch);
+    collect(RestoreCalls.HEADERS, target, scratch);
   }
 
   /// Collects in two passes. The first reads every node's headers, downloads the chunks that are
   /// stored whole, and notes where the shards of erasure-coded chunks are. The second goes through
   /// those shards grouped by chunk, and reassembles each chunk.
   ///
-  /// @param onlyTagged the nodes to ask for their tagged chunks only
-  private void collect(Set<NodeId> onlyTagged, Disks target, Path scratch) {
+  /// @param headers the call that lists a node's headers
+  private void collect(Procedure<ChunkId, Page<ChunkInfo>> headers, Disks target, Path scratch) {
     try (var shards =
         new ExternalSort<>(Comparator.comparing(FoundShard::chunk), SHARDS, scratch)) {
       for (NodeId node : respondingNodes) {
-        var headers =
-            onlyTagged.contains(node) ? RestoreCalls.TAGGED_HEADERS : RestoreCalls.HEADERS;
         // Fetch the headers page by page. Each page starts after the previous page's last chunk.
         Page.<ChunkInfo>stream(last ->
                 peers.call(

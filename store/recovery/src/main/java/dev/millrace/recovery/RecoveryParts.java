@@ -20,8 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToLongBiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The components of a node that are needed to restore its catalog, and that work without one.
 ///
@@ -39,6 +42,12 @@ public record RecoveryParts(
     CatalogConfig inUse,
     Revocations revocations,
     ToLongBiFunction<Catalog, ErasedList> erasures) {
+  /// The errors with which a chunk that is missing or damaged fails to be read.
+  static final Set<ErrorCode> MISSING_OR_DAMAGED =
+      Stream.of(ErrorCode.values())
+          .filter(code -> code.kind() == ErrorCode.Kind.CORRUPT || code == ErrorCode.NO_SUCH_KEY)
+          .collect(Collectors.toUnmodifiableSet());
+
   NodeId node() {
     return inUse.self();
   }
@@ -125,7 +134,6 @@ public record RecoveryParts(
 
   /// Whether a failed read means that bytes are missing or damaged.
   static boolean isMissingOrDamaged(MillraceException failure) {
-    return failure.code().kind() == ErrorCode.Kind.CORRUPT
-        || failure.code() == ErrorCode.NO_SUCH_KEY;
+    return MISSING_OR_DAMAGED.contains(failure.code());
   }
 }

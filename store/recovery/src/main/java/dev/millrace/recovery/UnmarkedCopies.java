@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /// Works out which history each backup copy of the catalog belongs to, for copies from an older
 /// release. A copy is either a checkpoint or a range of log entries. Newer copies have the
@@ -20,17 +21,14 @@ import java.util.Map;
 final class UnmarkedCopies {
   private UnmarkedCopies() {}
 
-  /// Reads the entries of a copy of the log. Returns none when it can't be read.
-  interface Reader {
-    List<Entry> entries(CatalogCopy log);
-  }
-
   /// Returns the copies, each assigned to the log that it belongs to.
-  static List<CatalogCopy> assignToLogs(List<CatalogCopy> copies, Reader reader) {
-    return haveConflictingEntries(copies, reader) ? assignByTime(copies) : copies;
+  static List<CatalogCopy> assignToLogs(
+      List<CatalogCopy> copies, Function<CatalogCopy, List<Entry>> entriesOf) {
+    return haveConflictingEntries(copies, entriesOf) ? assignByTime(copies) : copies;
   }
 
-  private static boolean haveConflictingEntries(List<CatalogCopy> copies, Reader reader) {
+  private static boolean haveConflictingEntries(
+      List<CatalogCopy> copies, Function<CatalogCopy, List<Entry>> entriesOf) {
     List<CatalogCopy> logs =
         copies.stream()
             .filter(copy -> !copy.isCheckpoint())
@@ -48,7 +46,7 @@ final class UnmarkedCopies {
         entriesByIndex.clear();
       }
       if (overlapsBefore || overlapsAfter) {
-        for (Entry entry : reader.entries(logs.get(i))) {
+        for (Entry entry : entriesOf.apply(logs.get(i))) {
           Entry other = entriesByIndex.putIfAbsent(entry.index(), entry);
           if (other != null && !other.equals(entry)) {
             return true;

@@ -163,23 +163,30 @@ public final class StorageVolumes implements VolumeService {
   /// Copies chunks from the node `from`, and returns those of which neither node has a good copy.
   @Override
   public ChunkSet pull(VolumeId volume, long epoch, ChunkSet chunks, NodeId from) {
-    ChunkService localChunks = DiskThreads.wrap(new StorageNode(node, store));
     ChunkService source = others.chunks(from);
     // First copy as much as possible in batches. Then handle the remaining chunks one by one: keep
     // the local copy if it is intact, and otherwise fetch the source's copy.
-    Set<ChunkId> missing = ConcurrentHashMap.newKeySet();
     Set<ChunkId> copied = ConcurrentHashMap.newKeySet();
     forEach(
         chunks.parts(ChunkBatch.MAX_CHUNKS),
         CONCURRENT_BATCHES,
         part -> copied.addAll(pullBatch(source, part.ids(volume), epoch)));
-    forEach(
+    return restoreUnreadable(
         chunks.minus(ChunkSet.of(copied)).ids(volume),
+        epoch,
+        id -> read(source, id, epoch, copy -> DiskThreads.run(() -> store.restore(copy, epoch))));
+  }
+
+  /// Calls `restore` for each chunk that this node can't read, and returns those for which it
+  /// failed.
+  private ChunkSet restoreUnreadable(List<ChunkId> chunks, long epoch, Predicate<ChunkId> restore) {
+    ChunkService localChunks = DiskThreads.wrap(new StorageNode(node, store));
+    Set<ChunkId> missing = ConcurrentHashMap.newKeySet();
+    forEach(
+        chunks,
         CONCURRENT_CHUNKS,
         id -> {
-          if (!read(localChunks, id, epoch, _ -> {})
-              && !read(
-                  source, id, epoch, copy -> DiskThreads.run(() -> store.restore(copy, epoch)))) {
+          if (!read(localChunks, id, epoch, _ -> {}) && !restore.test(id)) {
             missing.add(id);
           }
         });
@@ -214,17 +221,7 @@ public final class StorageVolumes implements VolumeService {
   /// Reconstructs the chunks that aren't intact on this node, and returns those that it couldn't.
   @Override
   public ChunkSet rebuild(VolumeId volume, long epoch, ChunkSet chunks, List<VolumePart> sources) {
-    ChunkService localChunks = DiskThreads.wrap(new StorageNode(node, store));
-    Set<ChunkId> missing = ConcurrentHashMap.newKeySet();
-    forEach(
-        chunks.ids(volume),
-        CONCURRENT_CHUNKS,
-        id -> {
-          if (!read(localChunks, id, epoch, _ -> {}) && !rebuild(id, epoch, sources)) {
-            missing.add(id);
-          }
-        });
-    return ChunkSet.of(missing);
+    return restoreUnreadable(chunks.ids(volume), epoch, id -> rebuild(id, epoch, sources));
   }
 
   /// Reconstructs a chunk or shard from other nodes and stores it. The chunk and all its shards are

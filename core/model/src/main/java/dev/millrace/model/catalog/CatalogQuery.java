@@ -222,6 +222,12 @@ public sealed interface CatalogQuery<R> {
     public static VersionsToRewrap ofAnyKey(Optional<ObjectRef> after) {
       return new VersionsToRewrap(Integer.MAX_VALUE, after, Limits.PAGE_ENTRIES);
     }
+
+    /// All stored versions of all buckets, whatever their master key.
+    public static Stream<StoredVersion> all(
+        Function<VersionsToRewrap, Page<StoredVersion>> catalog) {
+      return Page.stream(last -> catalog.apply(ofAnyKey(last.map(ObjectRef::of))));
+    }
   }
 
   /// Lists all leases by name. A lease gives its holder the exclusive right to perform a task, and

@@ -7,10 +7,8 @@ import dev.millrace.client.s3.Acl;
 import dev.millrace.client.s3.BucketAccess;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.Suspensions;
@@ -109,8 +107,7 @@ public final class RestoredBuckets {
   private static Set<BucketName> bucketsWithPublicFiles(Catalog catalog) {
     // Despite its name, this query lists all versions. An ACL is public if it grants access to a
     // group, such as all users.
-    return Page.<StoredVersion>stream(
-            last -> catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(last.map(ObjectRef::of))))
+    return CatalogQuery.VersionsToRewrap.all(catalog::query)
         .filter(it -> Acl.parse(it.stored().details().acl()).filter(Acl::grantsToGroup).isPresent())
         .map(StoredVersion::bucket)
         .collect(Collectors.toSet());

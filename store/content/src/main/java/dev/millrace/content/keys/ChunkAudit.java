@@ -1,6 +1,7 @@
 package dev.millrace.content.keys;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.content.Transfers;
 import dev.millrace.model.ChunkId;
@@ -88,11 +89,8 @@ final class ChunkAudit {
   }
 
   private Optional<RecoveryHeader> header(ChunkInfo chunk) {
-    try {
-      return Optional.of(codec.decrypt(chunk.id(), chunk.recovery()));
-    } catch (MillraceException _) {
-      return Optional.empty(); // Not encrypted by any of this cluster's keys.
-    }
+    // Decryption fails if none of this cluster's keys has encrypted the header.
+    return Failures.emptyOnFailure(() -> codec.decrypt(chunk.id(), chunk.recovery()));
   }
 
   static MillraceException refusal(String what, String why) {
