@@ -6,7 +6,6 @@ import dev.millrace.model.Priority;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /// Tracks the time that jobs have received on this worker, and decides which job gets a slot next.
@@ -46,8 +45,8 @@ final class JobCpuAccounting {
   static final long MAX_EXTRA_CPU_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   // The accounts (usage counters) of the jobs with and without a task on this worker.
-  private final Map<JobId, JobCpuUsage> activeJobs = new LinkedHashMap<>();
-  private final Map<JobId, JobCpuUsage> idle =
+  final Map<JobId, JobCpuUsage> activeJobs = new LinkedHashMap<>();
+  final Map<JobId, JobCpuUsage> idle =
       new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<JobId, JobCpuUsage> eldest) {
@@ -55,10 +54,10 @@ final class JobCpuAccounting {
         }
       };
   private final int slots;
-  private final long[] paceNanos = new long[QueueLevels.COUNT];
-  private final long[] virtualServedNanos = new long[QueueLevels.COUNT];
-  private long virtualPaceNanos;
-  private long lastChargeNanos;
+  final long[] paceNanos = new long[QueueLevels.COUNT];
+  final long[] virtualServedNanos = new long[QueueLevels.COUNT];
+  long virtualPaceNanos;
+  long lastChargeNanos;
   private long accountsCreated;
 
   /// The scheduling order. The level that is furthest behind its target comes first, and the lower
@@ -78,11 +77,6 @@ final class JobCpuAccounting {
 
   private long paceNanos(int level) {
     return paceNanos[level];
-  }
-
-  /// The time up to which all running jobs have been charged.
-  long chargedUntilNanos() {
-    return lastChargeNanos;
   }
 
   /// Registers a new task of a job, and returns the job's account. The job's earlier usage is
@@ -131,7 +125,7 @@ final class JobCpuAccounting {
     usage.servedNanos = Math.max(usage.servedNanos, virtualServedNanos[level]);
   }
 
-  private long creditNanos(int level) {
+  long creditNanos(int level) {
     return level == 0 ? QueueLevels.SMALL_QUANTUM_NANOS * slots : 0;
   }
 
@@ -212,47 +206,5 @@ final class JobCpuAccounting {
       usage.servedNanos = 0;
       raiseToVirtualTimes(usage);
     }
-  }
-
-  /// Checks the invariants of one account.
-  ///
-  /// @param heldNanos the slot time that the job's tasks have held but not reported
-  void verify(JobCpuUsage usage, long heldNanos) {
-    JobId job = usage.job;
-    Check.that(activeJobs.get(job) == usage, "job %s: not known", job);
-    Check.that(!idle.containsKey(job), "job %s: idle with pipelines", job);
-    Check.that(
-        usage.unreportedNanos == heldNanos,
-        "job %s: %d ns unreported, %d held",
-        job,
-        usage.unreportedNanos,
-        heldNanos);
-    Check.that(
-        usage.level == QueueLevels.of(usage.chargedNanos()),
-        "job %s: level %d at %d ns",
-        job,
-        usage.level,
-        usage.chargedNanos());
-    if (usage.waiting > 0) {
-      Check.that(
-          usage.servedNanos >= virtualServedNanos[usage.level],
-          "job %s: waits at %d ns, and one was let in at %d",
-          job,
-          usage.servedNanos,
-          virtualServedNanos[usage.level]);
-      Check.that(
-          paceNanos[usage.level] >= virtualPaceNanos - creditNanos(usage.level),
-          "level %d: waits at %d, and one was let in at %d",
-          usage.level,
-          paceNanos[usage.level],
-          virtualPaceNanos);
-    }
-  }
-
-  /// Checks that `usages` are exactly the accounts of the jobs that have tasks on this worker.
-  void verify(Set<JobCpuUsage> usages) {
-    Check.that(
-        Set.copyOf(activeJobs.values()).equals(usages), "%d jobs present", activeJobs.size());
-    Check.that(idle.size() <= MAX_IDLE_JOBS, "%d idle jobs", idle.size());
   }
 }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Shares a worker's slots (usually one per core) among tasks by time slicing. One task runs in
@@ -275,10 +276,10 @@ public final class SliceGate {
   }
 
   /// Checks the invariants. "Pipeline" is [SliceQueue]'s word for a task.
-  void verify() {
+  void verify(Consumer<SliceQueue> queueInvariants) {
     lock.lock();
     try {
-      queue.verify();
+      queueInvariants.accept(queue);
       Check.that(handles.size() >= queue.waiting() + queue.running(), "pipelines are missing");
     } finally {
       lock.unlock();

@@ -6,9 +6,7 @@ import dev.millrace.model.Priority;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /// A multilevel feedback queue that decides which pipelines hold a slot. A *pipeline* is one
@@ -75,7 +73,7 @@ final class SliceQueue {
 
   /// The queue's state for one pipeline.
   static final class Entry {
-    private final JobCpuUsage usage; // shared by all pipelines of the job
+    final JobCpuUsage usage; // shared by all pipelines of the job
     private final long arrival; // a sequence number, which is lower for older pipelines
     private State state = State.WAITING;
     private int slot;
@@ -100,11 +98,6 @@ final class SliceQueue {
       return slot;
     }
 
-    /// The level of its job.
-    int level() {
-      return usage.level;
-    }
-
     /// The time at which the pipeline must next check whether to yield. Any thread may read it.
     long nextCheckNanos() {
       return nextCheckNanos;
@@ -120,14 +113,14 @@ final class SliceQueue {
     }
   }
 
-  private final int slots;
-  private final JobCpuAccounting accounting;
+  final int slots;
+  final JobCpuAccounting accounting;
   private final Comparator<Entry> order;
-  private final List<Entry> entries = new ArrayList<>();
-  private final BitSet takenSlots = new BitSet();
+  final List<Entry> entries = new ArrayList<>();
+  final BitSet takenSlots = new BitSet();
   private int waiting;
   private int running;
-  private int late;
+  int late;
   private long arrivals; // how many pipelines have been added so far
   private long grantCount; // how many times a slot has been granted so far
 
@@ -371,48 +364,5 @@ final class SliceQueue {
       case LATE -> late += by;
       case OUTSIDE, GONE -> {}
     }
-  }
-
-  /// Checks the invariants that hold between calls.
-  void verify() {
-    Check.that(running <= slots, "%d of %d slots", running, slots);
-    Check.that(count(State.WAITING) == waiting, "%d waiting", waiting);
-    Check.that(count(State.RUNNING) == running, "%d running", running);
-    Check.that(
-        takenSlots.cardinality() == running && takenSlots.length() <= slots + 1,
-        "slots %s",
-        takenSlots);
-    Check.that(count(State.LATE) == late, "%d late", late);
-    Check.that(count(State.GONE) == 0, "one that ended is still there");
-    Map<JobCpuUsage, List<Entry>> byJob = new LinkedHashMap<>();
-    for (Entry entry : entries) {
-      byJob.computeIfAbsent(entry.usage, _ -> new ArrayList<>()).add(entry);
-    }
-    byJob.forEach((usage, all) -> {
-      long held = 0;
-      int waitingCount = 0;
-      int runningCount = 0;
-      for (Entry entry : all) {
-        held += entry.heldNanos(accounting.chargedUntilNanos());
-        waitingCount += entry.state == State.WAITING ? 1 : 0;
-        runningCount += entry.state == State.RUNNING ? 1 : 0;
-      }
-      Check.that(
-          usage.tasks == all.size()
-              && usage.waiting == waitingCount
-              && usage.running == runningCount,
-          "job %s: %d of %d pipelines, %d waiting, %d running",
-          usage.job,
-          all.size(),
-          usage.tasks,
-          waitingCount,
-          runningCount);
-      accounting.verify(usage, held);
-    });
-    accounting.verify(byJob.keySet());
-  }
-
-  private long count(State state) {
-    return entries.stream().filter(entry -> entry.state == state).count();
   }
 }

@@ -51,7 +51,7 @@ final class SliceGateTest {
     for (Thread thread : threads) {
       thread.join();
     }
-    gate.verify();
+    gate.verify(SliceInvariants::verify);
     assertThat(gate.waiting()).isZero();
     // All slots are free: as many as there are enter at once.
     SlotHandle last = handle(99);
@@ -427,7 +427,7 @@ final class SliceGateTest {
         } else {
           mine.yieldIfDue();
         }
-        gate.verify();
+        gate.verify(SliceInvariants::verify);
         if (random.nextInt(50) == 0) {
           clock.advanceMillis(1);
         }

@@ -34,7 +34,7 @@ final class SliceQueueTest {
   private void settle() {
     queue.grant(now);
     queue.updateCheckTimes(now);
-    queue.verify();
+    SliceInvariants.verify(queue);
   }
 
   private void pass(long nanos) {
@@ -158,8 +158,8 @@ final class SliceQueueTest {
       leave(entry);
     }
     Entry next = add(1);
-    assertThat(next.level()).isEqualTo(2);
-    assertThat(add(2).level()).isZero();
+    assertThat(next.usage.level).isEqualTo(2);
+    assertThat(add(2).usage.level).isZero();
     look(next);
     assertThat(next.state()).isEqualTo(State.WAITING);
   }
@@ -167,9 +167,9 @@ final class SliceQueueTest {
   @Test
   void timeCountsAFourthForUrgentJobsAndFourTimesForOthers() {
     slots(3);
-    assertThat(used(1, Priority.HIGH, 39 * SECOND).level()).isEqualTo(1);
-    assertThat(used(2, Priority.NORMAL, 39 * SECOND).level()).isEqualTo(2);
-    assertThat(used(3, Priority.LOW, 39 * SECOND).level()).isEqualTo(3);
+    assertThat(used(1, Priority.HIGH, 39 * SECOND).usage.level).isEqualTo(1);
+    assertThat(used(2, Priority.NORMAL, 39 * SECOND).usage.level).isEqualTo(2);
+    assertThat(used(3, Priority.LOW, 39 * SECOND).usage.level).isEqualTo(3);
   }
 
   @Test
@@ -177,10 +177,10 @@ final class SliceQueueTest {
     Entry entry = add(1);
     pass(100 * SECOND);
     queue.updateCheckTimes(now);
-    assertThat(entry.level()).as("held for so long").isEqualTo(3);
+    assertThat(entry.usage.level).as("held for so long").isEqualTo(3);
     queue.report(entry, 5 * SECOND, now);
-    assertThat(entry.level()).as("but waited most of it").isEqualTo(1);
-    queue.verify();
+    assertThat(entry.usage.level).as("but waited most of it").isEqualTo(1);
+    SliceInvariants.verify(queue);
   }
 
   @Test
@@ -192,7 +192,7 @@ final class SliceQueueTest {
     pass(50 * MILLI);
     queue.report(process, 8 * SECOND, now);
     settle();
-    assertThat(process.level()).isEqualTo(1);
+    assertThat(process.usage.level).isEqualTo(1);
     look(process);
     assertThat(small.state()).isEqualTo(State.RUNNING);
     Entry smaller = add(4);
@@ -313,6 +313,6 @@ final class SliceQueueTest {
   @Test
   void aJobThatWasAwayIsStillKnown() {
     leave(used(1, 100 * SECOND));
-    assertThat(add(1).level()).isEqualTo(3);
+    assertThat(add(1).usage.level).isEqualTo(3);
   }
 }

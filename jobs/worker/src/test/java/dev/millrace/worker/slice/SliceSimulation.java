@@ -227,7 +227,7 @@ final class SliceSimulation {
       }
       if (work.state() == State.RUNNING) {
         heldNanos.merge(work.job, to - now, Long::sum);
-        levelNanos[work.entry().level()] += to - now;
+        levelNanos[work.entry().usage.level] += to - now;
       }
     }
     now = to;
@@ -286,7 +286,7 @@ final class SliceSimulation {
       work.gridNanos = now;
     }
     queue.updateCheckTimes(now);
-    queue.verify();
+    SliceInvariants.verify(queue);
     watchJobs();
     assertThat(queue.waiting() == 0 || queue.running() == slots)
         .as("%d wait and %d of %d slots are busy", queue.waiting(), queue.running(), slots)
