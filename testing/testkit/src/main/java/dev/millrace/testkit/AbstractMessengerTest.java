@@ -141,7 +141,7 @@ public abstract class AbstractMessengerTest {
   @Test
   void theLongestMessageArrives() {
     Message longest = Message.of(MessageType.READY, Bytes.copyOf(new byte[Message.BODY_BYTES]));
-    first.messenger().sendOneWay(second.identity(), longest);
+    first.messenger().call(second.identity(), longest, LONG);
     askSecond("next", LONG);
     assertThat(List.of(take(), take()))
         .contains("next")
@@ -157,8 +157,8 @@ public abstract class AbstractMessengerTest {
   }
 
   @Test
-  void whatIsToldArrivesOnce() {
-    first.messenger().sendOneWay(second.identity(), message("news"));
+  void aRequestArrivesOnce() {
+    askSecond("news", LONG);
     assertThat(take()).isEqualTo("news");
     askSecond("more", LONG);
     assertThat(take()).isEqualTo("more");

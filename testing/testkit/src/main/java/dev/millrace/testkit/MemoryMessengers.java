@@ -18,7 +18,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Nodes of one process that talk to each other without a network.
 public final class MemoryMessengers {
-  private static final Duration TELL_WITHIN = Duration.ofSeconds(10);
 
   private final Map<Identity, End> ends = new ConcurrentHashMap<>();
 
@@ -82,18 +81,6 @@ public final class MemoryMessengers {
       } catch (RuntimeException | Error e) {
         answer.completeExceptionally(e);
       }
-    }
-
-    @Override
-    public void sendOneWay(Identity peer, Message message) {
-      Thread.ofVirtual()
-          .start(() -> {
-            try {
-              call(peer, message, TELL_WITHIN);
-            } catch (MillraceException e) {
-              // No one is told.
-            }
-          });
     }
 
     private static MillraceException failure(ErrorCode code, Identity peer, String reason) {

@@ -21,10 +21,6 @@ public interface Messenger extends AutoCloseable {
   ///   INTERRUPTED
   Message call(Identity peer, Message request, Duration within);
 
-  /// Sends a message without waiting for a response. The message may be lost, and failures aren't
-  /// reported.
-  void sendOneWay(Identity peer, Message message);
-
   /// Closes all connections, and fails the calls that are waiting for a response. Incoming requests
   /// that are being handled continue, but their responses are lost.
   @Override

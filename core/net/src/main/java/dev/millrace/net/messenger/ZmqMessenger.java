@@ -27,8 +27,6 @@ import org.slf4j.LoggerFactory;
 /// Timeouts are lengthened while the machine is overloaded. Deadlines use `Clock.paced`, a clock
 /// that then runs slower, and a caller's wait uses `Clock.stretch`.
 public final class ZmqMessenger implements Messenger {
-  /// The timeout for a message whose response nobody waits for.
-  private static final Duration ONE_WAY_TIMEOUT = Duration.ofSeconds(10);
 
   /// How many messages are read from one socket before the others get a turn.
   private static final int BATCH = 256;
@@ -211,19 +209,10 @@ public final class ZmqMessenger implements Messenger {
   public Message call(Identity peer, Message request, Duration within) {
     PendingRequest pendingRequest =
         new PendingRequest(request, clock.nanoTime() + within.toNanos());
-    send(peer, pendingRequest);
-    return pendingRequest.await(peer.node().toString(), clock.stretch(within).toNanos());
-  }
-
-  @Override
-  public void sendOneWay(Identity peer, Message message) {
-    send(peer, new PendingRequest(message, clock.nanoTime() + ONE_WAY_TIMEOUT.toNanos()));
-  }
-
-  private void send(Identity peer, PendingRequest pendingRequest) {
     if (!inbox.put(() -> call(peer, pendingRequest))) {
       pendingRequest.fail("this node: stops");
     }
+    return pendingRequest.await(peer.node().toString(), clock.stretch(within).toNanos());
   }
 
   /// Chooses the connection for a request, on the event loop. The outbound connection is used if it

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.NodeId;
 import dev.millrace.net.trust.Identity;
@@ -274,7 +275,8 @@ final class ZmqMessengerTest {
       ZmqMessenger second = cluster.connected(node, 2, master, port);
       second.call(master.identity(), message("second"), LONG);
       assertThat(listening.call(node.identity(), message("you"), LONG)).isEqualTo(message("you"));
-      first.sendOneWay(master.identity(), message("ghost"));
+      Thread.startVirtualThread(() ->
+          Failures.emptyOnFailure(() -> first.call(master.identity(), message("ghost"), LONG)));
       awaitStaleMessage(second);
       assertThat(heard).noneMatch(message -> message.endsWith("ghost"));
     }
