@@ -7,6 +7,7 @@ import dev.millrace.facade.FrontendService;
 import dev.millrace.gateway.Availability;
 import dev.millrace.gateway.AvailabilityCheck;
 import dev.millrace.home.config.S3Config;
+import dev.millrace.http.HttpServer;
 import dev.millrace.http.tls.ServerCertificates;
 import dev.millrace.s3.HealthProbe;
 import dev.millrace.s3.S3Server;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class S3Listener implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(S3Listener.class);
 
-  private final S3Server server;
+  private final HttpServer server;
   private final ApiListener.Binding binding;
   private final FrontendService service;
   private volatile URI url;
@@ -51,7 +52,7 @@ final class S3Listener implements AutoCloseable {
     this.service = service;
     this.defaultPort = defaultPort;
     OptionalInt port = binding.web().s3().port();
-    S3Server started;
+    HttpServer started;
     try {
       started = start(binding, port.orElse(defaultPort), certificates, service, monitoring);
     } catch (MillraceException e) {
@@ -68,7 +69,7 @@ final class S3Listener implements AutoCloseable {
     LOG.info("event=s3-up endpoint={} usual-port-taken={}", url, defaultPortTaken);
   }
 
-  private static S3Server start(
+  private static HttpServer start(
       ApiListener.Binding binding,
       int port,
       ServerCertificates certificates,

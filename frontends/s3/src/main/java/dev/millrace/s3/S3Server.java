@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/// A node's running S3 endpoint.
-public final class S3Server implements AutoCloseable {
+/// Starts a node's S3 endpoint.
+public final class S3Server {
   /// Limits how long a request body may stall, because anonymous callers can send bodies too.
   private static final Duration BODY_IDLE = Duration.ofSeconds(60);
 
@@ -49,16 +49,13 @@ public final class S3Server implements AutoCloseable {
   ///   come from a fixed set, never from the client's input
   public record Monitoring(Predicate<HealthProbe> health, ObjIntConsumer<String> onResponse) {}
 
-  private final HttpServer server;
-
-  private S3Server(HttpServer server) {
-    this.server = server;
-  }
+  private S3Server() {}
 
   /// Binds the port and starts serving requests.
   ///
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE when the address cannot be bound
-  public static S3Server start(Config config, S3Access access, Clock clock, Monitoring monitoring) {
+  public static HttpServer start(
+      Config config, S3Access access, Clock clock, Monitoring monitoring) {
     HttpLimits defaults = HttpLimits.standard();
     // Unlike the defaults, these limits allow a request on every connection at once, and use
     // `BODY_IDLE` both as a body's idle timeout and as the grace period before its minimum rate
@@ -86,22 +83,6 @@ public final class S3Server implements AutoCloseable {
             config.proxies(),
             limits);
     var handler = new S3Handler(config, access, clock, monitoring);
-    return new S3Server(HttpServer.start(http, handler, handler::refusal, (_, _, _, _) -> {}));
-  }
-
-  /// See [HttpServer#listenOnNetwork].
-  public void listenOnNetwork(boolean enabled) {
-    server.listenOnNetwork(enabled);
-  }
-
-  /// The port that is bound.
-  public int port() {
-    return server.port();
-  }
-
-  /// Stops within two seconds; requests that are under way then fail.
-  @Override
-  public void close() {
-    server.close();
+    return HttpServer.start(http, handler, handler::refusal, (_, _, _, _) -> {});
   }
 }

@@ -6,11 +6,11 @@ import dev.millrace.base.FolderTree;
 import dev.millrace.client.access.Capability;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
+import dev.millrace.http.HttpServer;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.node.fixture.TestServers;
 import dev.millrace.node.s3.S3Requests;
-import dev.millrace.s3.S3Server;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +40,7 @@ final class RestoredPoliciesTest {
   void setPolicyAndAcl() {
     shell = new BackupShell(temp);
     try (var lab = new Lab(temp.resolve("home"));
-        S3Server server = serve(lab.node())) {
+        HttpServer server = serve(lab.node())) {
       lab.user("anna");
       lab.allow("anna", Capability.PUBLIC);
       IssuedAccessKey anna = key(lab.node());
@@ -77,7 +77,7 @@ final class RestoredPoliciesTest {
   /// Two reads of anna, and two of a stranger.
   private List<String> outcomes(String home) {
     try (var node = EmbeddedNode.open(temp.resolve(home));
-        S3Server server = serve(node)) {
+        HttpServer server = serve(node)) {
       IssuedAccessKey anna = key(node);
       Function<String, S3Requests> get = name -> new S3Requests(server.port(), "GET /anna/" + name);
       return Stream.of(
@@ -95,7 +95,7 @@ final class RestoredPoliciesTest {
         AccessKeyOperations.CREATE, new AccessKeyOperations.CreateKey(Optional.of("anna"), ""));
   }
 
-  private static S3Server serve(EmbeddedNode node) {
+  private static HttpServer serve(EmbeddedNode node) {
     return TestServers.startS3(node.service().s3(), "localhost");
   }
 }

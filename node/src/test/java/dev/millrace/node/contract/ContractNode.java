@@ -1,6 +1,7 @@
 package dev.millrace.node.contract;
 
 import dev.millrace.client.operation.AccessKeyOperations;
+import dev.millrace.http.HttpServer;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.image.ImageSettings;
 import dev.millrace.node.Closer;
@@ -11,7 +12,6 @@ import dev.millrace.node.fixture.Content;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.node.fixture.TestServers;
 import dev.millrace.node.s3.SignedS3;
-import dev.millrace.s3.S3Server;
 import dev.millrace.testkit.TestImages;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,7 +30,7 @@ final class ContractNode implements AutoCloseable {
   private final Closer closer = new Closer();
   private final Path folder;
   private final ConsoleNode console;
-  private final S3Server s3;
+  private final HttpServer s3;
   private final HttpClient http = closer.add(HttpClient.newHttpClient());
 
   /// @param folder has the node's `home`, and the files of its clients

@@ -9,13 +9,13 @@ import dev.millrace.base.FolderTree;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.http.HttpServer;
 import dev.millrace.model.BucketName;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.node.api.AbstractAdminTest;
 import dev.millrace.node.fixture.Content;
 import dev.millrace.node.fixture.TestServers;
 import dev.millrace.node.s3.SignedS3;
-import dev.millrace.s3.S3Server;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
@@ -113,7 +113,7 @@ final class ReplacedDiskTest {
             AccessKeyOperations.CREATE,
             new AccessKeyOperations.CreateKey(Optional.of("anna"), "test"));
     try (HttpClient http = HttpClient.newHttpClient();
-        S3Server server = TestServers.startS3(node.service().s3())) {
+        HttpServer server = TestServers.startS3(node.service().s3())) {
       var s3 = new SignedS3(http, server.port(), key);
       s3.ok("PUT /own", "");
       put(node.files(), "own", "a", BYTES);

@@ -7,10 +7,10 @@ import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessKeyOperations.CreateKey;
 import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
 import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.http.HttpServer;
 import dev.millrace.model.BucketName;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.node.fixture.TestServers;
-import dev.millrace.s3.S3Server;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -26,7 +26,7 @@ public abstract class AbstractS3LabTest {
   public static final String UNKNOWN = "403 InvalidAccessKeyId";
 
   public Lab lab;
-  private S3Server server;
+  private HttpServer server;
 
   @BeforeAll
   final void open(@TempDir Path home) {

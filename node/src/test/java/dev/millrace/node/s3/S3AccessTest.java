@@ -14,11 +14,11 @@ import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.client.s3.S3Action;
+import dev.millrace.http.HttpServer;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.node.fixture.TestServers;
-import dev.millrace.s3.S3Server;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +39,7 @@ final class S3AccessTest {
   private static final String CRC32_OF_DIGITS = "x-amz-checksum-crc32:y/Q5Jg==";
 
   private Lab lab;
-  private S3Server server;
+  private HttpServer server;
   private IssuedAccessKey anna;
   private IssuedAccessKey bert;
 

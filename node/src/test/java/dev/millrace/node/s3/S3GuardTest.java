@@ -8,10 +8,10 @@ import dev.millrace.client.access.Capability;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
+import dev.millrace.http.HttpServer;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.node.fixture.TestServers;
-import dev.millrace.s3.S3Server;
 import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -38,7 +38,7 @@ final class S3GuardTest {
   private static final String TAGGING = "x-amz-tagging";
 
   private Lab lab;
-  private S3Server server;
+  private HttpServer server;
   private IssuedAccessKey anna;
   private IssuedAccessKey bert;
 

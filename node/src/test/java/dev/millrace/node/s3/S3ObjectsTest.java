@@ -13,6 +13,7 @@ import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessOperations;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.RetentionOperations;
+import dev.millrace.http.HttpServer;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ByteRange;
@@ -23,7 +24,6 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.node.fixture.TestServers;
-import dev.millrace.s3.S3Server;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.net.http.HttpClient;
@@ -54,7 +54,7 @@ final class S3ObjectsTest {
 
   private final HttpClient http = HttpClient.newHttpClient();
   private EmbeddedNode node;
-  private S3Server server;
+  private HttpServer server;
   private SignedS3 anna;
   private SignedS3 bert;
 

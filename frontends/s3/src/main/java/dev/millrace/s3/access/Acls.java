@@ -9,7 +9,6 @@ import dev.millrace.client.s3.BucketAccess;
 import dev.millrace.client.s3.BucketAccess.PublicAccessBlock;
 import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.ObjectInfo;
-import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.Amendment;
 import dev.millrace.s3.call.S3Call;
 import dev.millrace.s3client.protocol.S3Error;
@@ -139,11 +138,7 @@ public final class Acls {
   /// Looks up the version that the request refers to. The permissions are checked again, because
   /// the key may have received a version with a different ACL or tags since the first check.
   private static ObjectInfo version(S3Call call) {
-    ObjectInfo version =
-        call.objects()
-            .stat(
-                new ObjectRef(
-                    call.bucket(), call.key(), call.parameter("versionId").map(S3Call::versionId)));
+    ObjectInfo version = call.objects().stat(call.ref());
     call.recheckPermissions(version.details());
     return version;
   }

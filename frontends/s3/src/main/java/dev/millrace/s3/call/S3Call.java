@@ -17,6 +17,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ImportOrigin;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import dev.millrace.s3.auth.Payload;
 import dev.millrace.s3.auth.Signer;
@@ -130,6 +131,11 @@ public final class S3Call {
 
   public ObjectKey key() {
     return S3Request.objectKey(request.key());
+  }
+
+  /// The version that the request names, or the current version if it names none.
+  public ObjectRef ref() {
+    return new ObjectRef(bucket(), key(), parameter("versionId").map(S3Call::versionId));
   }
 
   /// Returns the value of a header, whose name is in lower case.

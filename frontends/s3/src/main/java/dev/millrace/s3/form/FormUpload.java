@@ -29,7 +29,10 @@ import java.util.stream.Stream;
 /// fields come first, and give the key, the metadata and usually a signed *policy*, which says what
 /// may be uploaded. The upload is converted to a `PutObject` request, and goes through the same
 /// checks as any other.
-public final class FormUpload {
+///
+/// @param request the equivalent `PutObject` request
+public record FormUpload(
+    Map<String, String> fields, Signer signer, S3Request request, InputStream file) {
   /// The limit for the total size of the fields before the file.
   private static final int MAX_FIELDS_BYTES = 20 << 10;
 
@@ -39,19 +42,6 @@ public final class FormUpload {
   private static final Pattern HEADER =
       Pattern.compile(
           "cache-control|content-(type|disposition|encoding|language|md5)|expires|x-amz-(?!(algorithm|credential|date|signature|content-sha256|trailer|copy-source)$).*");
-
-  private final Map<String, String> fields;
-  private final Signer signer;
-  private final S3Request request;
-  private final InputStream file;
-
-  private FormUpload(
-      Map<String, String> fields, Signer signer, S3Request request, InputStream file) {
-    this.fields = fields;
-    this.signer = signer;
-    this.request = request;
-    this.file = file;
-  }
 
   /// Whether the request is a form upload: a `POST` to a bucket, without a query parameter that
   /// selects another operation, such as `?delete`.
@@ -150,19 +140,6 @@ public final class FormUpload {
                 + "="
                 + UriCoding.encode(tag.required("Value").text()))
         .collect(Collectors.joining("&"));
-  }
-
-  public Signer signer() {
-    return signer;
-  }
-
-  /// Returns the equivalent `PutObject` request.
-  public S3Request request() {
-    return request;
-  }
-
-  public InputStream file() {
-    return file;
   }
 
   /// Builds the response that the form asks for, after the object has been stored. As in S3, a

@@ -43,7 +43,7 @@ final class Conditions {
       return;
     }
     NewObjects.permit(call, S3Action.GET_OBJECT);
-    Optional<ObjectInfo> current = Versions.ifStored(call.objects(), Versions.ref(call));
+    Optional<ObjectInfo> current = Versions.ifStored(call.objects(), call.ref());
     Predicate<String> matchesCurrent =
         tags -> current.filter(it -> matchesEtag(tags, it)).isPresent();
     // If present, `If-Match` must match the current version, and `If-None-Match` must not.

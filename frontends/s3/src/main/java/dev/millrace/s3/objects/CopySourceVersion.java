@@ -25,7 +25,7 @@ record CopySourceVersion(ObjectStore.Found found, ObjectInfo info, Optional<Byte
         call.objects()
             .find(
                 new ObjectRef(
-                    source.bucket(), source.key(), source.version().map(Versions::parse)));
+                    source.bucket(), source.key(), source.version().map(S3Call::versionId)));
     if (!(found.info() instanceof ObjectInfo info)) {
       throw source.version().isPresent()
           ? S3Error.INVALID_REQUEST.exception("The source of a copy can't be a delete marker")

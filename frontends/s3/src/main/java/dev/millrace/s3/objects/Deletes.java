@@ -39,7 +39,7 @@ public final class Deletes {
     Conditions.permitDelete(call, call.key().value(), requestedVersionId, condition);
     // Whether the caller asks, and is allowed, to override an object lock in governance mode.
     boolean bypass = Locks.bypassesGovernance(call, call.key().value());
-    ObjectStore.Deleted deleted = call.objects().delete(Versions.ref(call), condition, bypass);
+    ObjectStore.Deleted deleted = call.objects().delete(call.ref(), condition, bypass);
     Optional<String> marker = deleteMarkerId(deleted, requestedVersionId);
     marker.ifPresent(_ -> call.responseHeader("x-amz-delete-marker", "true"));
     marker
@@ -117,7 +117,7 @@ public final class Deletes {
     call.overrideConditionHeader("if-none-match", Optional.empty());
     try {
       var ref =
-          new ObjectRef(call.bucket(), S3Request.objectKey(name), version.map(Versions::parse));
+          new ObjectRef(call.bucket(), S3Request.objectKey(name), version.map(S3Call::versionId));
       call.permit(S3Action.DELETE_OBJECT, ref.bucket(), name, version);
       Conditions.permitDelete(call, name, version, condition);
       boolean bypass = Locks.bypassesGovernance(call, name);

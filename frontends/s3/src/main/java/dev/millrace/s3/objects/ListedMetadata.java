@@ -32,7 +32,7 @@ final class ListedMetadata {
     if (!call.tryPermit(S3Action.GET_OBJECT, key, version)) {
       return;
     }
-    var ref = new ObjectRef(call.bucket(), entry.key(), version.map(Versions::parse));
+    var ref = new ObjectRef(call.bucket(), entry.key(), version.map(S3Call::versionId));
     Versions.ifStored(call.objects(), ref)
         .filter(info -> info.id().equals(entry.version()))
         .ifPresent(info -> {

@@ -148,7 +148,7 @@ public final class Listings {
         listing.page(
             /* versions= */ true,
             listing.nonEmptyParameter("key-marker"),
-            version.map(Versions::parse));
+            version.map(S3Call::versionId));
     listing
         .xml
         .add("Prefix", listing.encodeKey(listing.prefix))

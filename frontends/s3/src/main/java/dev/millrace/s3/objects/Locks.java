@@ -198,7 +198,7 @@ public final class Locks {
 
   /// Changes the lock of the existing version that the request refers to, and responds.
   private static void amend(S3Call call, Amendment amendment) {
-    Versions.addVersionHeader(call, call.objects().amend(Versions.ref(call), amendment));
+    Versions.addVersionHeader(call, call.objects().amend(call.ref(), amendment));
     call.respond(200);
   }
 }

@@ -22,8 +22,6 @@ import java.util.stream.Stream;
 /// Reads the properties of a new object version from an S3 upload or copy request: its metadata,
 /// tags, encryption, lock and ACL.
 public final class NewObjects {
-  /// The headers that are stored with a version, and come back with it.
-  static final List<String> CONTENT_HEADERS = S3Attributes.HEADERS;
 
   static final String METADATA = "x-amz-meta-";
 
@@ -97,7 +95,7 @@ public final class NewObjects {
 
   private static Map<String, String> contentHeaders(S3Call call) {
     Map<String, String> headers = new HashMap<>();
-    CONTENT_HEADERS.forEach(name ->
+    S3Attributes.HEADERS.forEach(name ->
         call.header(name).filter(it -> !it.isEmpty()).ifPresent(value -> headers.put(name, value)));
     headers.computeIfPresent(
         "content-encoding",

@@ -7,6 +7,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.LifecycleRule;
 import dev.millrace.client.ObjectStore;
 import dev.millrace.client.OpenObject;
+import dev.millrace.client.S3Attributes;
 import dev.millrace.client.serve.HttpDate;
 import dev.millrace.client.serve.RangeHeader;
 import dev.millrace.model.ByteRange;
@@ -162,7 +163,7 @@ public final class ObjectReads {
     Map<String, String> headers = new HashMap<>(details.headers());
     headers.putIfAbsent("content-type", DEFAULT_TYPE);
     // A query parameter such as `response-content-type` overrides the stored header.
-    for (String name : NewObjects.CONTENT_HEADERS) {
+    for (String name : S3Attributes.HEADERS) {
       call.parameter("response-" + name)
           .ifPresent(value -> {
             if (!HeaderText.valid(name, value)) {

@@ -94,8 +94,7 @@ public final class Tags {
   }
 
   private static void set(S3Call call, Map<String, String> tags) {
-    Versions.addVersionHeader(
-        call, call.objects().amend(Versions.ref(call), new Amendment.Tags(tags)));
+    Versions.addVersionHeader(call, call.objects().amend(call.ref(), new Amendment.Tags(tags)));
   }
 
   public static void getOfBucket(S3Call call) {

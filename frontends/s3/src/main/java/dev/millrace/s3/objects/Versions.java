@@ -23,16 +23,6 @@ public final class Versions {
 
   private Versions() {}
 
-  /// The object that a request names, with its parameter `versionId`.
-  public static ObjectRef ref(S3Call call) {
-    return new ObjectRef(
-        call.bucket(), call.key(), call.parameter("versionId").map(Versions::parse));
-  }
-
-  static VersionId parse(String text) {
-    return S3Call.versionId(text);
-  }
-
   static String text(VersionId id, boolean nullVersion) {
     return nullVersion ? NULL : id.toString();
   }
@@ -63,7 +53,7 @@ public final class Versions {
 
   /// Finds the version that a request names, and fails if it is a delete marker.
   public static ObjectStore.Found find(S3Call call) {
-    ObjectRef ref = ref(call);
+    ObjectRef ref = call.ref();
     ObjectStore.Found found;
     try {
       found = call.objects().find(ref);
