@@ -9,9 +9,8 @@ import dev.millrace.home.Home;
 import dev.millrace.home.log.LogSetup;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.monitor.BackgroundNodeStarter;
+import dev.millrace.net.duty.Wakeup;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,13 +29,18 @@ final class ClusterService {
   /// leader yet or after a role failed to start.
   private static final Duration PAUSE = Duration.ofMillis(250);
 
+  private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
+
   /// How long startup may take before the user is told what the node is waiting for.
   private static final Duration WAITING_MESSAGE_DELAY = Duration.ofSeconds(10);
 
   private final Home home;
   private final Terminal terminal;
   private final Clock clock;
-  private final Semaphore wakeUpSignal = new Semaphore(0);
+
+  /// Signalled when the cluster map changes or the node is asked to stop.
+  private final Wakeup changed = new Wakeup();
+
   private volatile boolean stopping;
 
   /// Why the cluster has permanently rejected this node, or null if it hasn't.
@@ -62,11 +66,11 @@ final class ClusterService {
     try (var _ = terminal.interrupts().onStopOfNode(this::stop);
         ClusterNode node =
             ClusterNode.open(bootstrap.context(), bootstrap.settings(), this::onRejected);
-        var _ = node.membership().onChange(wakeUpSignal::release)) {
+        var _ = node.membership().onChange(changed::signal)) {
       start(node, provisioning);
       while (!stopping) {
         // After a successful step, wait for the next change. After a failure, retry soon.
-        awaitChange(/* waitIndefinitely= */ tryStep(node::step, /* starting= */ false));
+        changed.await(tryStep(node::step, /* starting= */ false) ? FOREVER : PAUSE);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -107,7 +111,7 @@ final class ClusterService {
                     .collect(Collectors.joining(", "))
                 + ". If they have moved, start this node with --join and a new token");
       }
-      awaitChange(/* waitIndefinitely= */ false);
+      changed.await(PAUSE);
     }
   }
 
@@ -133,16 +137,6 @@ final class ClusterService {
     }
   }
 
-  /// Waits until the cluster map changes or the node is asked to stop.
-  ///
-  /// @param waitIndefinitely false to wait for at most `PAUSE`
-  private void awaitChange(boolean waitIndefinitely) throws InterruptedException {
-    if (wakeUpSignal.tryAcquire(
-        waitIndefinitely ? Long.MAX_VALUE : PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
-      wakeUpSignal.drainPermits();
-    }
-  }
-
   private void onRejected(MillraceException why) {
     refusal = why;
     stop();
@@ -150,6 +144,6 @@ final class ClusterService {
 
   private void stop() {
     stopping = true;
-    wakeUpSignal.release();
+    changed.signal();
   }
 }

@@ -62,7 +62,6 @@ final class DiskSet {
   private Disks open(boolean firstStart, StoreOptions options) {
     List<DiskStore> stores = new ArrayList<>();
     List<Path> absent = new ArrayList<>();
-    boolean done = false;
     try {
       List<Path> remembered = HomeDisks.remembered(home);
       for (Path folder : HomeDisks.folders(home, config.disks())) {
@@ -84,12 +83,10 @@ final class DiskSet {
         LOG.error("event=disk-missing path={}", folder);
         disks.noteAbsent(folder);
       }
-      done = true;
       return disks;
-    } finally {
-      if (!done) {
-        stores.forEach(DiskStore::close);
-      }
+    } catch (RuntimeException | Error e) {
+      stores.forEach(DiskStore::close);
+      throw e;
     }
   }
 
@@ -207,7 +204,6 @@ final class DiskSet {
   /// another disk has one of the same volumes, the disk is recorded as absent and the call fails,
   /// because volumes are merged only at startup.
   private DiskInfo attach(Disks disks, DiskStore store) {
-    boolean done = false;
     try {
       if (disks.disks().stream().anyMatch(other -> VolumeMerge.overlap(store, other))) {
         HomeDisks.remember(home, store.path());
@@ -218,12 +214,10 @@ final class DiskSet {
       }
       disks.add(store);
       HomeDisks.remember(home, store.path());
-      done = true;
       return store.info();
-    } finally {
-      if (!done) {
-        store.close();
-      }
+    } catch (RuntimeException | Error e) {
+      store.close();
+      throw e;
     }
   }
 

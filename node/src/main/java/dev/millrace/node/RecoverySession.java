@@ -117,15 +117,11 @@ final class RecoverySession implements AutoCloseable {
   ///
   /// @throws dev.millrace.base.MillraceException KEY_MISSING, CONFIGURATION
   static RecoverySession open(Home home, Clock clock) {
-    boolean done = false;
     try {
-      RecoverySession session = new RecoverySession(home, clock);
-      done = true;
-      return session;
-    } finally {
-      if (!done) {
-        home.close();
-      }
+      return new RecoverySession(home, clock);
+    } catch (RuntimeException | Error e) {
+      home.close();
+      throw e;
     }
   }
 

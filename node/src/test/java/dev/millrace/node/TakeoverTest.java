@@ -305,9 +305,9 @@ final class TakeoverTest {
             Instructions.load(),
             sandbox,
             new ShippedFiles(folder, ShippedFiles.MAX_IDLE_BYTES),
-            new Views(sandbox),
-            new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES),
-            new WaitingProcesses(sandbox, new Views(sandbox)));
+            new Views(sandbox, _ -> {}),
+            new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty()),
+            new WaitingProcesses(sandbox, new Views(sandbox, _ -> {})));
     Worker worker =
         parts.add(
             new LocalWorker(

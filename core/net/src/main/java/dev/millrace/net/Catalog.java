@@ -9,10 +9,13 @@ import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.StoredRecord;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// Executes commands and queries on the catalog, whether its masters are local or remote.
@@ -40,6 +43,14 @@ public interface Catalog extends AutoCloseable {
   /// Returns a job, or nothing if its record has been removed.
   default Optional<Job> findJob(JobId id) {
     return Failures.emptyOn(ErrorCode.NO_SUCH_JOB, () -> query(new CatalogQuery.GetJob(id)));
+  }
+
+  /// Returns a version, or empty if it doesn't exist or is a delete marker.
+  default Optional<StoredVersion> findStored(ObjectRef ref) {
+    var missing =
+        Set.of(ErrorCode.NO_SUCH_BUCKET, ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION);
+    return Failures.emptyOn(missing, () -> query(new CatalogQuery.GetVersion(ref)))
+        .map(found -> found instanceof StoredVersion version ? version : null);
   }
 
   /// Returns one page of a bucket's listing.

@@ -1,13 +1,10 @@
 package dev.millrace.net;
 
-import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.Extent;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.StoredVersion;
-import dev.millrace.model.catalog.CatalogQuery;
 import java.util.List;
 import java.util.Set;
 
@@ -43,14 +40,6 @@ public interface LostChunks {
 
   /// Whether any chunk of this version is lost. Returns false if the version doesn't exist.
   default boolean anyLostIn(ObjectRef ref, Catalog catalog) {
-    try {
-      return catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
-          && anyLostIn(version.stored().content());
-    } catch (MillraceException e) {
-      return switch (e.code()) {
-        case NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION -> false;
-        default -> throw e;
-      };
-    }
+    return catalog.findStored(ref).filter(it -> anyLostIn(it.stored().content())).isPresent();
   }
 }

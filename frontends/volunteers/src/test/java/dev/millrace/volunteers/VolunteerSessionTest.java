@@ -80,14 +80,14 @@ final class VolunteerSessionTest {
   }
 
   private ProxyWorkers refusingHost(Sandbox sandbox) {
-    var views = new Views(sandbox);
+    var views = new Views(sandbox, _ -> {});
     return new ProxyWorkers(
         new LocalPrograms(
             builtIn,
             sandbox,
             new ShippedFiles(temp.resolve("programs"), 0),
             views,
-            new Environments(sandbox, _ -> 0, 0),
+            new Environments(sandbox, _ -> 0, 0, Optional.empty()),
             new WaitingProcesses(sandbox, views)),
         new NoData(),
         _ -> {

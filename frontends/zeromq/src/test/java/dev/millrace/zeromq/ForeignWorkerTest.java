@@ -121,9 +121,9 @@ final class ForeignWorkerTest {
             Instructions.load(),
             sandbox,
             new ShippedFiles(folder, ShippedFiles.MAX_IDLE_BYTES),
-            new Views(sandbox),
-            new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES),
-            new WaitingProcesses(sandbox, new Views(sandbox)));
+            new Views(sandbox, _ -> {}),
+            new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty()),
+            new WaitingProcesses(sandbox, new Views(sandbox, _ -> {})));
     var host =
         new ProxyWorkers(
             own, new CatalogTaskData.Source(catalog, content, ids), this::offer, Clock.system());

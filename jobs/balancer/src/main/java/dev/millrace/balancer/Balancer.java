@@ -202,7 +202,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   @Override
   public JobProgress submit(JobId id, JobRequest request) {
     return starts.attempt(
-        id, () -> stored.find(id).isPresent() ? progressOfAcceptedJob(id) : accept(id, request));
+        id,
+        () -> catalog.findJob(id).isPresent() ? progressOfAcceptedJob(id) : accept(id, request));
   }
 
   /// Accepts a job. Until an upgrade is finished, some workers may not know how to split a command

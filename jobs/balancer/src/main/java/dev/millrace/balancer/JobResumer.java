@@ -109,7 +109,7 @@ final class JobResumer {
 
   /// Starts a job that is recorded in the catalog, unless it is already running here or has ended.
   boolean resumeIfUnfinished(JobId id) {
-    Optional<Job> job = live.find(id).isPresent() ? Optional.empty() : stored.find(id);
+    Optional<Job> job = live.find(id).isPresent() ? Optional.empty() : catalog.findJob(id);
     boolean resumed = job.filter(it -> !it.state().ended() && resumeOrFail(it, rule)).isPresent();
     starts.clearPostponed(id);
     return resumed;

@@ -38,10 +38,6 @@ record StoredJobs(Catalog catalog) {
         .filter(job -> filter.matches(job.spec(), job.state()));
   }
 
-  Optional<Job> find(JobId id) {
-    return catalog.findJob(id);
-  }
-
   /// The results of a job's finished tasks.
   List<TaskResult> tasks(JobId id) {
     return CatalogQuery.GetTasks.all(catalog::query, id).toList();

@@ -74,9 +74,9 @@ public final class JobFixture implements AutoCloseable {
             new Instructions(all, List.of()),
             sandbox,
             new ShippedFiles(Path.of("nowhere"), ShippedFiles.MAX_IDLE_BYTES),
-            new Views(sandbox),
-            new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES),
-            new WaitingProcesses(sandbox, new Views(sandbox)));
+            new Views(sandbox, _ -> {}),
+            new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty()),
+            new WaitingProcesses(sandbox, new Views(sandbox, _ -> {})));
     worker = newWorker();
     balancer = newBalancer();
   }

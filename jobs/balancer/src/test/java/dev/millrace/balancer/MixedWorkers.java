@@ -35,6 +35,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -144,9 +145,9 @@ final class MixedWorkers implements Workers, AutoCloseable {
         new Instructions(all.values(), List.of()),
         sandbox,
         new ShippedFiles(Path.of("nowhere"), ShippedFiles.MAX_IDLE_BYTES),
-        new Views(sandbox),
-        new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES),
-        new WaitingProcesses(sandbox, new Views(sandbox)));
+        new Views(sandbox, _ -> {}),
+        new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty()),
+        new WaitingProcesses(sandbox, new Views(sandbox, _ -> {})));
   }
 
   @Override

@@ -63,9 +63,9 @@ final class ReservationsTest {
           Instructions.load(),
           sandbox,
           new ShippedFiles(Path.of("nowhere"), ShippedFiles.MAX_IDLE_BYTES),
-          new Views(sandbox),
-          new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES),
-          new WaitingProcesses(sandbox, new Views(sandbox)));
+          new Views(sandbox, _ -> {}),
+          new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty()),
+          new WaitingProcesses(sandbox, new Views(sandbox, _ -> {})));
   private final List<LocalWorker> workers = new ArrayList<>();
   private final LocalWorkers pool = new LocalWorkers();
   private final Balancer jobs =

@@ -46,9 +46,9 @@ final class UnpackTest {
           Instructions.load(),
           sandbox,
           new ShippedFiles(Path.of("nowhere"), ShippedFiles.MAX_IDLE_BYTES),
-          new Views(sandbox),
-          new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES),
-          new WaitingProcesses(sandbox, new Views(sandbox)));
+          new Views(sandbox, _ -> {}),
+          new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty()),
+          new WaitingProcesses(sandbox, new Views(sandbox, _ -> {})));
 
   @AfterEach
   void close() {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -30,6 +31,18 @@ public interface TaskContext {
   ///
   /// @throws dev.millrace.base.MillraceException CANCELLED
   void check();
+
+  /// Acquires a lock that another task may hold for a long time, and calls [#check] while waiting.
+  /// That lets this task yield its slot, which the holder may need in order to finish.
+  default void lock(Lock lock) {
+    try {
+      while (!lock.tryLock(50, TimeUnit.MILLISECONDS)) {
+        check();
+      }
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("bug: a task was interrupted", e);
+    }
+  }
 
   /// Parks the task's thread until it is time to call [#check] again, or until another thread
   /// unparks it. Like [LockSupport#park()], it may return earlier.

@@ -51,8 +51,6 @@ final class FilesOutput extends TaskOutput {
   private record FinishingFile(OpenFile file, CompletableFuture<Written> written) {}
 
   private final TaskData data;
-  private final TaskOrder order;
-  private final LocalAttempt attempt;
   private final Set<String> names = new HashSet<>();
   private final Deque<FinishingFile> finishingFiles = new ArrayDeque<>();
   private final List<TaskFile> finished = new ArrayList<>();
@@ -66,8 +64,6 @@ final class FilesOutput extends TaskOutput {
   FilesOutput(TaskData data, TaskOrder order, LocalAttempt attempt) {
     super(order, attempt);
     this.data = data;
-    this.order = order;
-    this.attempt = attempt;
   }
 
   @Override
@@ -158,13 +154,6 @@ final class FilesOutput extends TaskOutput {
           "piece %s: the names of its files take more than the %s allowed for a piece: write fewer files, or use shorter names"
               .formatted(order.task(), ByteUnits.format(LocalAttempt.MAX_STATE_BYTES)));
     }
-  }
-
-  private static Manifest manifest(Written written) {
-    if (written.content() instanceof Content.Chunked chunked) {
-      return chunked.manifest();
-    }
-    throw new IllegalStateException("bug: a file came back inline");
   }
 
   /// Whether the output is a single file that fits in one encrypted frame, and so needs little

@@ -4,7 +4,6 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
 import dev.millrace.content.ContentWriter;
 import dev.millrace.content.ContentWriter.Written;
-import dev.millrace.model.Content;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.worker.data.TaskData;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// next stage. Nothing is stored if the task writes nothing.
 final class PieceOutput extends TaskOutput {
   private final TaskData data;
-  private final TaskOrder order;
   private final boolean mayWrite;
   private @Nullable ContentWriter writer;
 
@@ -23,7 +21,6 @@ final class PieceOutput extends TaskOutput {
   PieceOutput(TaskData data, TaskOrder order, boolean mayWrite, LocalAttempt attempt) {
     super(order, attempt);
     this.data = data;
-    this.order = order;
     this.mayWrite = mayWrite;
   }
 
@@ -39,11 +36,6 @@ final class PieceOutput extends TaskOutput {
       writer = current;
     }
     current.write(source, offset, length);
-  }
-
-  @Override
-  void beginFile(String name) {
-    throw new IllegalStateException("bug: a program whose answer is not files began one");
   }
 
   @Override
@@ -63,10 +55,7 @@ final class PieceOutput extends TaskOutput {
     }
     Written written = current.finish(order.last());
     writer = null;
-    if (written.content() instanceof Content.Chunked chunked) {
-      return chunked.manifest();
-    }
-    throw new IllegalStateException("bug: a piece came back inline");
+    return manifest(written);
   }
 
   @Override

@@ -11,19 +11,15 @@ import dev.millrace.wire.task.ReductionResult;
 /// it is small.
 final class ReducedOutput extends TaskOutput {
   private final ContentWriter writer;
-  private final LocalAttempt attempt;
-  private long sizeBytes;
 
   ReducedOutput(ContentWriter writer, TaskOrder order, LocalAttempt attempt) {
     super(order, attempt);
     this.writer = writer;
-    this.attempt = attempt;
   }
 
   @Override
   void writeChecked(byte[] source, int offset, int length) {
     writer.write(source, offset, length);
-    sizeBytes += length;
   }
 
   /// Checks for cancellation, so that a cancelled reduction stops even if it writes nothing.
@@ -33,13 +29,8 @@ final class ReducedOutput extends TaskOutput {
   }
 
   @Override
-  void beginFile(String name) {
-    throw new IllegalStateException("bug: a reduction began a file");
-  }
-
-  @Override
   boolean finishesWithoutWaiting() {
-    return sizeBytes <= Limits.INLINE_BYTES;
+    return writtenBytes() <= Limits.INLINE_BYTES;
   }
 
   @Override

@@ -40,11 +40,6 @@ final class StepOutput extends TaskOutput {
     throw new IllegalStateException("bug: a step wrote to its task's output");
   }
 
-  @Override
-  void beginFile(String name) {
-    throw new IllegalStateException("bug: a step began a file in its task's output");
-  }
-
   /// Always true, because nothing is left to wait for once [#run] has returned.
   @Override
   boolean finishesWithoutWaiting() {

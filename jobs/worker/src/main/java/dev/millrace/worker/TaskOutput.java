@@ -5,6 +5,8 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.content.ContentWriter;
+import dev.millrace.model.Content;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.TaskOrder;
@@ -19,8 +21,8 @@ import java.util.Optional;
 abstract sealed class TaskOutput extends OutputStream
     permits PieceOutput, ReducedOutput, FilesOutput, StepOutput {
   private final byte[] one = new byte[1];
-  private final TaskOrder order;
-  private final LocalAttempt attempt;
+  final TaskOrder order;
+  final LocalAttempt attempt;
   private long writtenBytes;
 
   /// The digest used to verify volunteers' results. It is present only in the first stage of a job
@@ -95,7 +97,9 @@ abstract sealed class TaskOutput extends OutputStream
   abstract void writeChecked(byte[] source, int offset, int length);
 
   /// Starts a new output file. Calling this is a bug in the program unless the job produces files.
-  abstract void beginFile(String name);
+  void beginFile(String name) {
+    throw new IllegalStateException("bug: a task whose output is not files began one");
+  }
 
   /// Whether finishing the output requires no wait for disks.
   abstract boolean finishesWithoutWaiting();
@@ -114,4 +118,12 @@ abstract sealed class TaskOutput extends OutputStream
 
   @Override
   public abstract void close();
+
+  /// The chunks of content that was written with inlining turned off.
+  static Manifest manifest(ContentWriter.Written written) {
+    if (written.content() instanceof Content.Chunked chunked) {
+      return chunked.manifest();
+    }
+    throw new IllegalStateException("bug: the output of a task came back inline");
+  }
 }

@@ -26,6 +26,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -75,13 +76,13 @@ final class TestPrograms {
           });
     }
     var sandbox = new RefusingSandbox();
-    var views = new Views(sandbox);
+    var views = new Views(sandbox, _ -> {});
     return new LocalPrograms(
         new Instructions(all, List.of()),
         sandbox,
         new ShippedFiles(Path.of("nowhere"), ShippedFiles.MAX_IDLE_BYTES),
         views,
-        new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES),
+        new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty()),
         new WaitingProcesses(sandbox, views));
   }
 

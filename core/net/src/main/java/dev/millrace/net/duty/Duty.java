@@ -24,8 +24,8 @@ import static java.time.Duration.ofSeconds;
 
 import dev.millrace.base.Limits;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /// All duties, which are a node's recurring background tasks. Each constant gives the nodes on
 /// which the duty runs ([DutyScope]), its period, a description, and any traits. [Duties] runs
@@ -165,19 +165,15 @@ public enum Duty {
   private final DutyScope dutyScope;
   private final Duration period;
   private final String purpose;
-  private final boolean waitsInPause;
-  private final boolean callsDisks;
-  private final boolean longSteps;
-  private final boolean startsLate;
+
+  @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
+  private final Set<Trait> traits;
 
   Duty(DutyScope dutyScope, Duration period, String purpose, Trait... traits) {
     this.dutyScope = dutyScope;
     this.period = period;
     this.purpose = purpose;
-    this.waitsInPause = List.of(traits).contains(WAITS_IN_PAUSE);
-    this.callsDisks = List.of(traits).contains(CALLS_DISKS);
-    this.longSteps = List.of(traits).contains(LONG_STEPS);
-    this.startsLate = List.of(traits).contains(STARTS_LATE);
+    this.traits = Set.of(traits);
   }
 
   /// The length of a day for lifecycle rules. Only tests override it.
@@ -215,19 +211,19 @@ public enum Duty {
 
   /// Whether the duty does nothing while a restored store is paused.
   public boolean waitsInPause() {
-    return waitsInPause;
+    return traits.contains(WAITS_IN_PAUSE);
   }
 
   /// How long a run may go without progress before it is reported as overdue.
   public Duration progressTimeout() {
-    return longSteps ? ofHours(1) : ofMinutes(2);
+    return traits.contains(LONG_STEPS) ? ofHours(1) : ofMinutes(2);
   }
 
   boolean startsLate() {
-    return startsLate;
+    return traits.contains(STARTS_LATE);
   }
 
   boolean callsDisks() {
-    return callsDisks;
+    return traits.contains(CALLS_DISKS);
   }
 }

@@ -11,7 +11,6 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -41,14 +40,11 @@ public final class CertificateAuthority {
   private static final Duration CLOCK_SKEW_ALLOWANCE = Duration.ofHours(1);
 
   private final Credential credential;
-  private final boolean isRoot;
   private final Clock clock;
   private final SecureRandom random;
 
-  private CertificateAuthority(
-      Credential credential, boolean isRoot, Clock clock, SecureRandom random) {
+  private CertificateAuthority(Credential credential, Clock clock, SecureRandom random) {
     this.credential = credential;
-    this.isRoot = isRoot;
     this.clock = clock;
     this.random = random;
   }
@@ -62,15 +58,12 @@ public final class CertificateAuthority {
             .authority(/* maxPathLength= */ 1)
             .sign(pair.getPrivate());
     return new CertificateAuthority(
-        new Credential(pair.getPrivate(), List.of(certificate)), /* isRoot= */ true, clock, random);
+        new Credential(pair.getPrivate(), List.of(certificate)), clock, random);
   }
 
   /// Restores an authority from its saved key and certificate.
   public static CertificateAuthority of(Credential credential, Clock clock, SecureRandom random) {
-    X509Certificate certificate = credential.certificate();
-    boolean isRoot =
-        certificate.getIssuerX500Principal().equals(certificate.getSubjectX500Principal());
-    return new CertificateAuthority(credential, isRoot, clock, random);
+    return new CertificateAuthority(credential, clock, random);
   }
 
   /// Creates the intermediate authority for masters' certificates. Call this on the root.
@@ -81,10 +74,7 @@ public final class CertificateAuthority {
             .authority(/* maxPathLength= */ 0)
             .sign(credential.key());
     return new CertificateAuthority(
-        new Credential(pair.getPrivate(), List.of(certificate)),
-        /* isRoot= */ false,
-        clock,
-        random);
+        new Credential(pair.getPrivate(), List.of(certificate)), clock, random);
   }
 
   /// Returns the authority's private key and its certificate.
@@ -107,12 +97,9 @@ public final class CertificateAuthority {
                 /* critical= */ false,
                 new DEROctetString(identity.curveKey().toArray()))
             .sign(credential.key());
-    List<X509Certificate> chain = new ArrayList<>();
-    chain.add(certificate);
-    if (!isRoot) {
-      chain.add(credential.certificate());
-    }
-    return chain;
+    X509Certificate own = credential.certificate();
+    boolean isRoot = own.getIssuerX500Principal().equals(own.getSubjectX500Principal());
+    return isRoot ? List.of(certificate) : List.of(certificate, own);
   }
 
   /// Generates a new key for a node, and issues a certificate for it.

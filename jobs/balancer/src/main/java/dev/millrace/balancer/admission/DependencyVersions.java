@@ -3,7 +3,6 @@ package dev.millrace.balancer.admission;
 import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectKey;
@@ -82,15 +81,11 @@ final class DependencyVersions {
     }
     List<ObjectRef> versions = new ArrayList<>();
     List<ObjectRef> links = new ArrayList<>();
-    ListRequest first = ListRequest.all(option.bucket(), option.path());
-    for (Optional<ListRequest> next = Optional.of(first);
-        next.isPresent() && versions.size() <= WithFiles.MOST_FILES; ) {
-      ListPage page = catalog.list(next.get());
-      page.entries().stream()
-          .filter(file -> !file.key().value().endsWith("/")) // folder markers
-          .forEach(file -> (file.file().link() ? links : versions).add(file.in(option.bucket())));
-      next = page.next().map(first::from);
-    }
+    ListRequest.all(option.bucket(), option.path())
+        .entries(catalog::list)
+        .filter(file -> !file.key().value().endsWith("/")) // folder markers
+        .takeWhile(_ -> versions.size() <= WithFiles.MOST_FILES)
+        .forEach(file -> (file.file().link() ? links : versions).add(file.in(option.bucket())));
     if (versions.isEmpty()) {
       throw links.isEmpty()
           ? NotFoundErrors.prefix(describeOption(option), option.bucket())

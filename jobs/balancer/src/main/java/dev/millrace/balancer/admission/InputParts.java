@@ -4,7 +4,6 @@ import dev.millrace.client.Jobs.PrefixInput;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Sha256;
 import dev.millrace.wire.task.ResultKey;
-import java.util.ArrayList;
 import java.util.List;
 
 /// A job's inputs as they were requested: some by name, and some by key prefix. Immutable.
@@ -16,7 +15,11 @@ record InputParts(List<Part> parts) {
   }
 
   /// A sequence of consecutive inputs.
-  sealed interface Part {}
+  sealed interface Part {
+    List<ObjectRef> refs();
+
+    List<String> labels();
+  }
 
   /// Inputs that were named one by one.
   ///
@@ -27,7 +30,12 @@ record InputParts(List<Part> parts) {
   ///
   /// @param digest the digest of the matching objects
   /// @param refs the matching objects
-  record Prefixed(PrefixInput prefix, Sha256 digest, List<ObjectRef> refs) implements Part {}
+  record Prefixed(PrefixInput prefix, Sha256 digest, List<ObjectRef> refs) implements Part {
+    @Override
+    public List<String> labels() {
+      return refs.stream().map(ref -> prefix.labelHead() + ref.key().value()).toList();
+    }
+  }
 
   /// The digest of all inputs, which is part of the key under which a result is found for reuse.
   Sha256 digest() {
@@ -43,29 +51,12 @@ record InputParts(List<Part> parts) {
 
   /// All inputs in order.
   List<ObjectRef> refs() {
-    List<ObjectRef> refs = new ArrayList<>();
-    for (Part part : parts) {
-      switch (part) {
-        case Exact exact -> refs.addAll(exact.refs());
-        case Prefixed prefixed -> refs.addAll(prefixed.refs());
-      }
-    }
-    return refs;
+    return parts.stream().flatMap(part -> part.refs().stream()).toList();
   }
 
   /// Returns the label of each input in [#refs]. A label is the name under which the program sees
   /// the input.
   List<String> labels() {
-    List<String> labels = new ArrayList<>();
-    for (Part part : parts) {
-      switch (part) {
-        case Exact exact -> labels.addAll(exact.labels());
-        case Prefixed prefixed ->
-            prefixed
-                .refs()
-                .forEach(ref -> labels.add(prefixed.prefix().labelHead() + ref.key().value()));
-      }
-    }
-    return labels;
+    return parts.stream().flatMap(part -> part.labels().stream()).toList();
   }
 }

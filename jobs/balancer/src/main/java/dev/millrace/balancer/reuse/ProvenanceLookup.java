@@ -74,22 +74,7 @@ public final class ProvenanceLookup {
 
   /// Returns the size of an input version, or empty if that version no longer exists.
   private Optional<Long> sizeBytes(ObjectRef ref) {
-    try {
-      return catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
-          ? Optional.of(version.sizeBytes())
-          : Optional.empty();
-    } catch (MillraceException e) {
-      if (gone(e)) {
-        return Optional.empty();
-      }
-      throw e;
-    }
-  }
-
-  private static boolean gone(MillraceException e) {
-    return e.code() == ErrorCode.NO_SUCH_VERSION
-        || e.code() == ErrorCode.NO_SUCH_KEY
-        || e.code() == ErrorCode.NO_SUCH_BUCKET;
+    return catalog.findStored(ref).map(StoredVersion::sizeBytes);
   }
 
   /// Returns the job's ancestors, newest first. Each step goes from a job to the earlier job that

@@ -5,7 +5,7 @@ import dev.millrace.balancer.admission.ReuseCheck;
 import dev.millrace.balancer.outputs.OtherResults;
 import dev.millrace.balancer.run.JobViews;
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
+import dev.millrace.base.Failures;
 import dev.millrace.base.Retry;
 import dev.millrace.base.Waits;
 import dev.millrace.model.Bucket;
@@ -124,25 +124,24 @@ public final class ResultReuse {
   /// (`fullWrites` is off), and has the same storage policy as the result's original bucket.
   private boolean isReusableIn(RecordedResult recorded, BucketName bucket) {
     Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
-    try {
-      return switch (recorded.location()) {
-        case RecordedResult.One(ObjectRef ref) ->
-            catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
-                && store.hasAllCopies().test(version.stored().content(), target.policy());
-        case RecordedResult.Many many -> {
-          BucketName origin =
-              catalog.query(new CatalogQuery.GetJob(recorded.job())).spec().outputBucket();
-          yield !target.fullWrites()
-              && catalog.query(new CatalogQuery.GetBucket(origin)).policy().equals(target.policy())
-              && !hasLostFile(many);
-        }
-      };
-    } catch (MillraceException e) {
-      if (e.code().kind() != ErrorCode.Kind.USER) {
-        throw e;
+    // A user error means that the result has been removed in the meantime.
+    return Failures.emptyOn(Failures.USER_ERRORS, () -> isIntactFor(recorded, target))
+        .orElse(false);
+  }
+
+  private boolean isIntactFor(RecordedResult recorded, Bucket target) {
+    return switch (recorded.location()) {
+      case RecordedResult.One(ObjectRef ref) ->
+          catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
+              && store.hasAllCopies().test(version.stored().content(), target.policy());
+      case RecordedResult.Many many -> {
+        BucketName origin =
+            catalog.query(new CatalogQuery.GetJob(recorded.job())).spec().outputBucket();
+        yield !target.fullWrites()
+            && catalog.query(new CatalogQuery.GetBucket(origin)).policy().equals(target.policy())
+            && !hasLostFile(many);
       }
-      return false; // The result has been removed in the meantime.
-    }
+    };
   }
 
   /// Whether any file of a result is lost. The record doesn't include the files' bucket, so every

@@ -62,17 +62,7 @@ public final class InheritedAttempts {
       case TaskReport.LeftSlot _ -> {}
       case TaskReport.Failed _ -> items.remove(held.attempt());
       case TaskReport.Finished finished ->
-          items.put(
-              held.attempt(),
-              new Item(
-                  from,
-                  new HeldAttempt(
-                      held.attempt(),
-                      held.job(),
-                      held.task(),
-                      held.inputOffset(),
-                      held.inputBytes(),
-                      Optional.of(finished.result()))));
+          items.put(held.attempt(), new Item(from, held.with(Optional.of(finished.result()))));
     }
   }
 

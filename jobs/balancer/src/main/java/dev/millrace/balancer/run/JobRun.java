@@ -532,9 +532,8 @@ public final class JobRun {
     Check.that(phase instanceof Phase.Publishing, "publish failed in %s", phase);
     if (cancelled()) {
       stop(Optional.empty(), now);
-    } else if (why.code().kind() == ErrorCode.Kind.RETRYABLE) {
-      backoff.recordFailure(now);
-    } else if (why.code() == ErrorCode.CHUNK_GONE && retryChunkGone()) {
+    } else if (why.code().kind() == ErrorCode.Kind.RETRYABLE
+        || (why.code() == ErrorCode.CHUNK_GONE && retryChunkGone())) {
       backoff.recordFailure(now);
     } else {
       stop(Optional.of(ErrorMessage.of(why)), now);

@@ -168,14 +168,8 @@ public final class StageRun {
 
   /// Returns all results. The stage must be complete.
   public List<TaskResult> results() {
-    List<TaskResult> all = new ArrayList<>(results.length);
-    for (TaskResult result : results) {
-      if (result == null) {
-        throw new IllegalStateException("bug: a result is missing");
-      }
-      all.add(result);
-    }
-    return all;
+    Check.that(complete(), "a result is missing");
+    return finishedResults();
   }
 
   /// Returns the first waiting piece that isn't paused after a failure. Its task remains in the

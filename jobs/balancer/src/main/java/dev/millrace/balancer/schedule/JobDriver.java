@@ -208,10 +208,7 @@ final class JobDriver implements Runnable {
       return;
     } catch (RuntimeException e) {
       LOG.error("event=job-not-planned job={}", id, e);
-      MillraceException bug =
-          new MillraceException(
-              ErrorCode.BUG, "job " + id + ": its plan: " + e + ": report this", e);
-      whilePlanning((run, now) -> run.planFailed(bug, now));
+      whilePlanning((run, now) -> run.planFailed(bug("its plan", e), now));
       return;
     }
     // If no stage follows, keep the last one in `stage`. It completes a second time if one of its
@@ -265,9 +262,7 @@ final class JobDriver implements Runnable {
       return;
     } catch (RuntimeException e) {
       LOG.error("event=job-answer-failed job={}", id, e);
-      reportPublishFailure(
-          new MillraceException(
-              ErrorCode.BUG, "job " + id + ": its files: " + e + ": report this", e));
+      reportPublishFailure(bug("its files", e));
       return;
     }
     JobFiles files = succeeded.files().orElseThrow();
@@ -396,9 +391,7 @@ final class JobDriver implements Runnable {
     } catch (RuntimeException | OutOfMemoryError e) {
       // Fail the job, but keep the node running.
       LOG.error("event=job-answer-failed job={}", id, e);
-      reportPublishFailure(
-          new MillraceException(
-              ErrorCode.BUG, "job " + id + ": its result: " + e + ": report this", e));
+      reportPublishFailure(bug("its result", e));
       return Optional.empty();
     }
   }
@@ -505,16 +498,9 @@ final class JobDriver implements Runnable {
             .flatMap(piece -> live.layout.segments(piece).stream())
             .map(Segment::label)
             .collect(Collectors.toSet());
-    List<String> notes =
-        new ArrayList<>(
-            jobs.outputs()
-                .storeFinished(
-                    id,
-                    specWithCutoff(),
-                    labels,
-                    OutputFileSet.filesToPublish(live.job, finished)));
-
-    return notes;
+    return jobs.outputs()
+        .storeFinished(
+            id, specWithCutoff(), labels, OutputFileSet.filesToPublish(live.job, finished));
   }
 
   /// Returns the job's spec with the options as stored in the catalog. Only they include the
@@ -599,5 +585,10 @@ final class JobDriver implements Runnable {
     } catch (MillraceException e) {
       LOG.warn("event=tasks-not-recorded job={} reason=\"{}\"", id, e.getMessage());
     }
+  }
+
+  private MillraceException bug(String what, Throwable cause) {
+    return new MillraceException(
+        ErrorCode.BUG, "job " + id + ": " + what + ": " + cause + ": report this", cause);
   }
 }

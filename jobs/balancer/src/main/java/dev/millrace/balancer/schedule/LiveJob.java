@@ -6,11 +6,9 @@ import dev.millrace.balancer.plan.PieceSizes;
 import dev.millrace.balancer.run.JobRun;
 import dev.millrace.balancer.run.MissingAttempts;
 import dev.millrace.base.Bytes;
-import dev.millrace.model.Content;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.NodeId;
-import dev.millrace.model.Stored;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.VolunteerUse;
@@ -346,17 +344,6 @@ final class LiveJob {
     }
     isFinalStage = lastStage;
     run.begin(number, rest, done);
-  }
-
-  /// Describes a finished task's output like the content of a stored file, so that it can be read
-  /// like one. Until the result is published, it is encrypted with the job's session key.
-  Stored outputContent(TaskResult result) {
-    return Stored.plain(
-        result.output().sizeBytes(),
-        /* etag= */ "",
-        new Content.Chunked(result.output()),
-        job.sessionKey(),
-        Optional.of(job.id()));
   }
 
   /// Returns how long the job has been unchanged, measured from the first call that saw its current

@@ -82,12 +82,7 @@ final class ResultAssembler {
 
   private static Stored concatenation(Job job, List<TaskResult> results) {
     Manifest manifest = Manifest.concatenation(results.stream().map(TaskResult::output).toList());
-    return Stored.plain(
-        manifest.sizeBytes(),
-        etag(results),
-        new Content.Chunked(manifest),
-        job.sessionKey(),
-        Optional.of(job.id()));
+    return output(job, manifest, etag(results));
   }
 
   /// Computes the ETag of a concatenation, whose MD5 is unknown. It is the MD5 of each piece's
@@ -114,6 +109,17 @@ final class ResultAssembler {
         reductionResult.sizeBytes(),
         reductionResult.md5(),
         reductionResult.content(),
+        job.sessionKey(),
+        Optional.of(job.id()));
+  }
+
+  /// Describes chunks that the tasks of a job wrote as stored content, which is encrypted with the
+  /// job's session key.
+  static Stored output(Job job, Manifest manifest, String etag) {
+    return Stored.plain(
+        manifest.sizeBytes(),
+        etag,
+        new Content.Chunked(manifest),
         job.sessionKey(),
         Optional.of(job.id()));
   }

@@ -52,7 +52,7 @@ public final class ResultFinder {
         };
     List<Stored> pieces =
         jobs.awaitRecorded(live, first, MAX_PIECES, WAIT).stream()
-            .map(live::outputContent)
+            .map(result -> ResultAssembler.output(live.job, result.output(), /* etag= */ ""))
             .toList();
     return jobs.ended(live)
         .map(this::publishedResult)

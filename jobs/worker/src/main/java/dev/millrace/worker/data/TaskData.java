@@ -16,7 +16,6 @@ import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.TaskLog;
 import dev.millrace.model.task.TaskOrder;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -71,15 +70,10 @@ public interface TaskData {
     // Start after the highest task ID that the previous stage could have.
     Optional<TaskId> after =
         stage == 0 ? Optional.empty() : Optional.of(new TaskId(stage - 1, TaskId.TASKS - 1));
-    List<TaskResult> found = new ArrayList<>();
-    while (true) {
-      Page<TaskResult> page = resultsAfter(after);
-      page.entries().stream().filter(result -> result.stage() == stage).forEach(found::add);
-      if (page.last() || page.entries().getLast().stage() > stage) {
-        return found;
-      }
-      after = Optional.of(page.entries().getLast().id());
-    }
+    return Page.<TaskResult>stream(last -> resultsAfter(last.map(TaskResult::id).or(() -> after)))
+        .takeWhile(result -> result.stage() <= stage)
+        .filter(result -> result.stage() == stage)
+        .toList();
   }
 
   /// Stores the attempt's log, such as what its command wrote to standard error.

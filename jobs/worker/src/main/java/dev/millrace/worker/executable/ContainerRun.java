@@ -14,7 +14,6 @@ import dev.millrace.sandbox.RunningProgram;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.sandbox.SandboxEnd;
 import dev.millrace.sandbox.SandboxRequest;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +80,7 @@ public record ContainerRun(
             .run(
                 pipe -> {
                   if (stdin.isPresent()) {
-                    feed(stdin.get(), pipe);
+                    StdinPipe.feed(stdin.get(), pipe);
                   }
                 },
                 pipe -> ProgramRun.copy(pipe, stdout));
@@ -110,20 +109,6 @@ public record ContainerRun(
         KILLED,
         "the step's files exceeded %s, so it was stopped and its changes were discarded: raise its scratch limit"
             .formatted(ByteUnits.format(options.limits().scratchBytes())));
-  }
-
-  /// Copies a file to the command's standard input. A command may stop reading early, which breaks
-  /// the pipe. `transferTo` wraps that exception, so it is unwrapped here for [ProgramRun] to
-  /// recognise.
-  private static void feed(StoredFile file, OutputStream pipe) throws IOException {
-    try {
-      file.transferTo(0, file.sizeBytes(), pipe);
-    } catch (MillraceException e) {
-      if (e.getCause() instanceof StdinPipe.BrokenPipeException broken) {
-        throw broken;
-      }
-      throw e;
-    }
   }
 
   /// Handles a failure to start the command. If the cause is a mistake in the step

@@ -19,9 +19,7 @@ import dev.millrace.sandbox.SandboxLimits;
 import dev.millrace.sandbox.SandboxRequest;
 import dev.millrace.sandbox.files.ImageFiles;
 import java.io.ByteArrayOutputStream;
-import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -36,11 +34,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongUnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Unpacks an *environment* on a worker. An environment is a stored archive of software for
 /// commands to use: a conda environment, a Python venv or a container image. A *run* is one
@@ -251,7 +247,7 @@ final class EnvironmentSetup {
             name,
             unpack,
             new EnvironmentFolder(folder, List.of(), Access.UNPACK),
-            stdin -> feed(archive, stdin),
+            stdin -> StdinPipe.feed(archive, stdin),
             context);
     try {
       List<Path> prefixes = paths.lines().limit(MAX_PREFIXES).map(Path::of).distinct().toList();
@@ -299,7 +295,7 @@ final class EnvironmentSetup {
         name,
         scriptCommand(UNPACK_IMAGE, EnvironmentFolder.INSIDE),
         new EnvironmentFolder(folder, List.of(), Access.UNPACK),
-        stdin -> feed(archive, stdin),
+        stdin -> StdinPipe.feed(archive, stdin),
         new ImageLimits(name),
         ImageLimits.MAX_LISTING_BYTES,
         context);
@@ -416,36 +412,6 @@ final class EnvironmentSetup {
         .filter(it -> hex.startsWith(it.getKey()))
         .map(Map.Entry::getValue)
         .toList();
-  }
-
-  /// Streams the archive to `tar`.
-  ///
-  /// If `tar` fails, it stops reading, and the write fails with a broken pipe. [ProgramRun] ignores
-  /// that `IOException`, because the exit status is more informative. But `transferTo` wraps it in
-  /// a `MillraceException`, so this method saves the original and throws that instead.
-  private static void feed(StoredFile archive, OutputStream stdin) throws IOException {
-    var broken = new AtomicReference<@Nullable IOException>();
-    OutputStream pipe =
-        new FilterOutputStream(stdin) {
-          @Override
-          public void write(byte[] bytes, int offset, int length) throws IOException {
-            try {
-              stdin.write(bytes, offset, length);
-            } catch (IOException e) {
-              broken.set(e);
-              throw e;
-            }
-          }
-        };
-    try {
-      archive.transferTo(0, archive.sizeBytes(), pipe);
-    } catch (MillraceException e) {
-      IOException why = broken.get();
-      if (why != null) {
-        throw why;
-      }
-      throw e;
-    }
   }
 
   private void requireFreeSpace(ObjectRef name, Path folder) {

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
@@ -58,8 +57,6 @@ public final class Environments {
 
   /// The largest factor by which an archive is expected to grow when unpacked.
   private static final int MAX_EXPANSION_FACTOR = 5;
-
-  private static final long POLL_MILLIS = 50;
 
   /// The cache key. If the sandbox has no Linux namespaces, a copy is *relocated*: its files are
   /// adapted to run from its real folder. A relocated copy doesn't work inside namespaces, and a
@@ -135,11 +132,6 @@ public final class Environments {
   @GuardedBy("this")
   private final Map<Key, Copy> copies = new LinkedHashMap<>();
 
-  /// Creates a cache that starts empty and keeps nothing across restarts.
-  public Environments(Sandbox sandbox, LongUnaryOperator reservedBytes, long maxIdleBytes) {
-    this(sandbox, reservedBytes, maxIdleBytes, Optional.empty());
-  }
-
   /// Creates a cache that starts with the container images that an earlier process left in
   /// `keptFolder`.
   ///
@@ -212,15 +204,8 @@ public final class Environments {
   }
 
   private Unpacked unpack(Copy copy, ObjectRef archive, TaskContext context) {
-    // Another task may be unpacking this copy. Poll for the lock instead of blocking, because
-    // `context.check()` gives up this task's worker slot if needed, and the other task may need it.
-    try {
-      while (!copy.unpacking.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-        context.check();
-      }
-    } catch (InterruptedException e) {
-      throw new IllegalStateException("bug: a task was interrupted", e);
-    }
+    // Another task may be unpacking this copy.
+    context.lock(copy.unpacking);
     try {
       Unpacked ready = copy.unpacked;
       if (ready == null) {

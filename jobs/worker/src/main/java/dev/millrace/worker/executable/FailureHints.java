@@ -14,10 +14,9 @@ record FailureHints(
     Sandbox sandbox,
     boolean unsandboxed,
     Optional<UnpackedImage> image,
-    Optional<EnvironmentFolder> environment)
-    implements RunFailures.Hints {
-  @Override
-  public Optional<String> find(ProgramRun.Ended ended, Optional<String> missing) {
+    Optional<EnvironmentFolder> environment) {
+  /// Returns the advice, given the name of any command that wasn't found.
+  Optional<String> find(ProgramRun.Ended ended, Optional<String> missing) {
     boolean hasNamespaces = !unsandboxed && sandbox.report().level().hasNamespaces();
     return (hasNamespaces ? image.flatMap(it -> inImage(it, ended)) : withoutNamespaces(ended))
         .or(() -> unsandboxed ? Optional.empty() : missing.flatMap(this::forHiddenTool));

@@ -41,15 +41,9 @@ record RunFailures(
   /// Matches the programs that wait for a child to exit when they can't start another one.
   private static final Pattern WAITS_FOR_PROCESSES = Pattern.compile("\\b(xargs|parallel)\\b");
 
-  /// Gives advice that depends on the job's environment.
-  interface Hints {
-    /// Returns the advice, given the name of any command that wasn't found.
-    Optional<String> find(ProgramRun.Ended ended, Optional<String> missing);
-  }
-
   /// @param rule the settings that say which exit statuses count as success
   /// @throws MillraceException PROGRAM_FAILED, LIMIT_HIT, SANDBOX_INCOMPLETE
-  void requireSuccess(ProgramSettings rule, Hints hints) {
+  void requireSuccess(ProgramSettings rule, FailureHints hints) {
     requireNotStopped();
     if (ended.wroteTooMuch()) {
       throw limitError(
@@ -231,7 +225,7 @@ record RunFailures(
         : Optional.empty();
   }
 
-  private MillraceException exited(int code, Hints hints) {
+  private MillraceException exited(int code, FailureHints hints) {
     Matcher notFound = NOT_FOUND.matcher(ended.lastLine());
     Optional<String> missing =
         code == NOT_FOUND_STATUS && notFound.matches()

@@ -19,15 +19,14 @@ import java.util.Map;
 /// @param details the error details that identify the run's inputs
 record RunName(String input, String subject, Map<String, String> details) {
   /// @param role `program`, or `mapper` if a reducer follows
-  private static RunName of(String role, String input) {
-    return new RunName(
-        input, role + (input.isEmpty() ? "" : " over '" + Text.printable(input) + "'"), Map.of());
+  static String subject(String role, String input) {
+    return role + (input.isEmpty() ? "" : " over '" + Text.printable(input) + "'");
   }
 
   /// Names a run over a part of one input, or over several inputs in a row.
   static RunName of(String role, List<InputSlice> slices) {
     Segment first = slices.getFirst().segment();
-    String subject = of(role, first.label()).subject();
+    String subject = subject(role, first.label());
     if (slices.getFirst().continuesEarlierSlice()) {
       subject += " from byte " + first.offset();
     }
@@ -65,7 +64,7 @@ record RunName(String input, String subject, Map<String, String> details) {
   /// `subject`. For example, `program over 'a.txt': …` becomes `mapper over 'a.txt' from byte 4096:
   /// …`. Other errors are returned unchanged.
   MillraceException withFullSubject(MillraceException failure) {
-    String general = of("program", input).subject();
+    String general = subject("program", input);
     // NOLINT: the message is inspected only to reword it, never to decide what happens
     String message = String.valueOf(failure.getMessage());
     return message.startsWith(general + ": ")

@@ -2,7 +2,6 @@ package dev.millrace.worker.executable;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.SandboxLevel;
-import dev.millrace.base.Text;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.ParameterRows;
 import dev.millrace.model.Program.Shipped;
@@ -216,7 +215,7 @@ final class Shell {
   }
 
   private static String describeRun(String input) {
-    return "program" + (input.isEmpty() ? "" : " over '" + Text.printable(input) + "'");
+    return RunName.subject("program", input);
   }
 
   /// Returns a command's environment variables. Other jobs can reuse its result, so these include

@@ -1,5 +1,7 @@
 package dev.millrace.worker.executable;
 
+import dev.millrace.base.MillraceException;
+import dev.millrace.program.StoredFile;
 import java.io.IOException;
 import java.io.OutputStream;
 
@@ -50,6 +52,20 @@ final class StdinPipe extends OutputStream {
       operation.run();
     } catch (IOException e) {
       throw new BrokenPipeException(e);
+    }
+  }
+
+  /// Copies a file to a command's standard input. A command may stop reading early, which breaks
+  /// the pipe. `transferTo` wraps that exception, so it is unwrapped here for [ProgramRun] to
+  /// recognise.
+  static void feed(StoredFile file, OutputStream pipe) throws IOException {
+    try {
+      file.transferTo(0, file.sizeBytes(), pipe);
+    } catch (MillraceException e) {
+      if (e.getCause() instanceof BrokenPipeException broken) {
+        throw broken;
+      }
+      throw e;
     }
   }
 }

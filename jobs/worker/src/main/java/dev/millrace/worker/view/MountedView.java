@@ -6,13 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Exposes a [View] (a read-only set of stored files) as a local folder that a command can read: in
 /// the FUSE mount if possible, and otherwise as a copy. Thread-safe.
 final class MountedView implements AutoCloseable {
-  private static final long POLL_MILLIS = 50;
 
   private final View view;
   private final String name;
@@ -46,7 +44,7 @@ final class MountedView implements AutoCloseable {
     if (mounted.isPresent()) {
       return mounted.get();
     }
-    lock(context);
+    context.lock(copying);
     try {
       if (!copied) {
         ViewCopy.copyTo(view, copy, context);
@@ -55,18 +53,6 @@ final class MountedView implements AutoCloseable {
       return copy;
     } finally {
       copying.unlock();
-    }
-  }
-
-  /// Acquires the copying lock. While it waits, it calls `context.check()`, which lets this task
-  /// yield its slot. The task that is copying may need that slot to finish.
-  private void lock(TaskContext context) {
-    try {
-      while (!copying.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-        context.check();
-      }
-    } catch (InterruptedException e) {
-      throw new IllegalStateException("bug: a task was interrupted", e);
     }
   }
 

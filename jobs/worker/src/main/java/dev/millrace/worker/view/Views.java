@@ -127,10 +127,6 @@ public final class Views implements AutoCloseable {
   @GuardedBy("this")
   private final Map<JobId, OfJob> jobs = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
-  public Views(Sandbox sandbox) {
-    this(sandbox, _ -> {});
-  }
-
   /// Creates an instance that reports whether FUSE works. If FUSE doesn't work, files are exposed
   /// as unencrypted copies.
   ///

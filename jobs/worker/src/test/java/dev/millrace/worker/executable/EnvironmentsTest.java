@@ -14,6 +14,7 @@ import dev.millrace.sandbox.runtime.BubblewrapSandbox;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -75,7 +76,8 @@ final class EnvironmentsTest {
             echo 'export TOOL_DATA=$CONDA_PREFIX/share' > etc/conda/activate.d/tool.sh
             """
                 .formatted(outside));
-    Environments environments = new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES);
+    Environments environments =
+        new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty());
     Path folder = use(environments, archive);
     try (Environments.Hold hold = environments.hold(archive, context)) {
       assertThat(hold.unpacked().folder().host()).isEqualTo(folder);
@@ -90,7 +92,8 @@ final class EnvironmentsTest {
 
   @Test
   void aCopyEndsWithItsVersionButNotDuringARun() throws Exception {
-    Environments environments = new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES);
+    Environments environments =
+        new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty());
     Path folder;
     try (Environments.Hold hold = environments.hold(packed(""), context)) {
       folder = hold.unpacked().folder().host();
@@ -102,7 +105,8 @@ final class EnvironmentsTest {
 
   @Test
   void aCopyEndsWhenNoOneAnswersOrAfterAWeek() throws Exception {
-    Environments environments = new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES);
+    Environments environments =
+        new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty());
     Path doubted = use(environments, packed(""));
     environments.removeUnneeded(_ -> {
       throw new MillraceException(ErrorCode.UNAVAILABLE, "no leader");
@@ -124,7 +128,10 @@ final class EnvironmentsTest {
     try (var own =
         new BubblewrapSandbox(
             work.resolve("own"), Clock.system(), SharedFolders.NONE, DiskScratch.NONE)) {
-      folder = use(new Environments(own, _ -> 0, Environments.MAX_IDLE_BYTES), archive);
+      folder =
+          use(
+              new Environments(own, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty()),
+              archive);
       assertThat(folder.resolve("a/b")).exists();
     }
     ProcessHandle.current()
@@ -136,7 +143,7 @@ final class EnvironmentsTest {
 
   @Test
   void theLeastRecentlyUsedMakesRoom() throws Exception {
-    Environments environments = new Environments(sandbox, _ -> 0, 1_500_000);
+    Environments environments = new Environments(sandbox, _ -> 0, 1_500_000, Optional.empty());
     String large = "head -c 1000000 /dev/zero > data";
     ObjectRef again = packed(large);
     Path first = use(environments, again);
@@ -151,7 +158,7 @@ final class EnvironmentsTest {
   void aPipeInTheArchiveIsNotWaitedFor() throws Exception {
     assertThat(
             use(
-                new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES),
+                new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty()),
                 packed("mkfifo .millrace-prefixes")))
         .exists();
   }
@@ -160,15 +167,20 @@ final class EnvironmentsTest {
   void theRoomOfTheStoreIsNotTaken() throws Exception {
     ObjectRef archive = packed("");
     assertThatThrownBy(() ->
-            use(new Environments(sandbox, total -> total, Environments.MAX_IDLE_BYTES), archive))
+            use(
+                new Environments(
+                    sandbox, total -> total, Environments.MAX_IDLE_BYTES, Optional.empty()),
+                archive))
         .hasMessageContaining("is reserved for the store");
   }
 
   @Test
   void bytesThatAreNoArchiveAreNamed() {
     ObjectRef text = context.store("text\n".repeat(1_000_000).getBytes(UTF_8));
-    assertThatThrownBy(
-            () -> use(new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES), text))
+    assertThatThrownBy(() ->
+            use(
+                new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty()),
+                text))
         .hasMessageStartingWith("environment 'lab/env': it can't be unpacked");
   }
 
@@ -187,8 +199,10 @@ final class EnvironmentsTest {
       })
   void whatThisWorkerCannotRunIsRefused(String script, String message) throws Exception {
     ObjectRef archive = packed(script);
-    assertThatThrownBy(
-            () -> use(new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES), archive))
+    assertThatThrownBy(() ->
+            use(
+                new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty()),
+                archive))
         .hasMessageContaining(message);
   }
 }

@@ -71,8 +71,8 @@ final class ImagesTest {
     sandbox =
         new BubblewrapSandbox(
             folder.resolve("sandbox"), Clock.system(), SharedFolders.NONE, DiskScratch.NONE);
-    environments = new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES);
-    views = new Views(sandbox);
+    environments = new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty());
+    views = new Views(sandbox, _ -> {});
     usual =
         image(
             Map.of("PATH", "/opt/tool/bin:/bin", "GREETING", "it's\n$two", "odd.name", "x"),
@@ -512,7 +512,8 @@ final class ImagesTest {
     assertThatThrownBy(() -> run(foreign, ":")).hasMessageContaining("the image is for s390x");
     try (var restricted =
         ContainerFacts.sandbox(Files.createDirectory(work.resolve("container")))) {
-      assertThatThrownBy(() -> new Environments(restricted, _ -> 0, 0).hold(usual, context))
+      assertThatThrownBy(
+              () -> new Environments(restricted, _ -> 0, 0, Optional.empty()).hold(usual, context))
           .hasMessageContaining("container images need bubblewrap");
     }
   }

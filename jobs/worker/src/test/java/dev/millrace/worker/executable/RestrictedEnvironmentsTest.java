@@ -101,8 +101,8 @@ final class RestrictedEnvironmentsTest {
   void open(@TempDir Path folder) throws Exception {
     work = Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
     sandbox = ContainerFacts.sandbox(folder);
-    environments = new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES);
-    views = new Views(sandbox);
+    environments = new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty());
+    views = new Views(sandbox, _ -> {});
     lab = packed(LAB);
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.worker.executable;
 import dev.millrace.program.Instructions;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.worker.view.Views;
+import java.util.Optional;
 
 /// Makes the programs of a worker for tests that need neither views nor environments.
 public final class TestPrograms {
@@ -13,8 +14,8 @@ public final class TestPrograms {
         instructions,
         sandbox,
         files,
-        new Views(sandbox),
-        new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES),
-        new WaitingProcesses(sandbox, new Views(sandbox)));
+        new Views(sandbox, _ -> {}),
+        new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty()),
+        new WaitingProcesses(sandbox, new Views(sandbox, _ -> {})));
   }
 }

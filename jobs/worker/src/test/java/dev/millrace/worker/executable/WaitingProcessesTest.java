@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class WaitingProcessesTest {
   private final PlainSandbox sandbox = new PlainSandbox();
   private final List<RunningProgram> started = sandbox.started;
-  private final Views views = new Views(sandbox);
+  private final Views views = new Views(sandbox, _ -> {});
   private final WaitingProcesses waiting = new WaitingProcesses(sandbox, views);
 
   @AfterEach

@@ -129,7 +129,7 @@ final class ViewsTest {
 
   private void use(Way way) throws IOException {
     if (way == Way.MEMORY) {
-      views = new Views(sandbox);
+      views = new Views(sandbox, _ -> {});
     } else {
       useFuse(way == Way.FUSE);
     }
@@ -237,7 +237,7 @@ final class ViewsTest {
             sandbox,
             shipped,
             views,
-            new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES),
+            new Environments(sandbox, _ -> 0, Environments.MAX_IDLE_BYTES, Optional.empty()),
             new WaitingProcesses(sandbox, views))
         .call(program, options)
         .run(new Input(inputBytes), answer, new Context());
