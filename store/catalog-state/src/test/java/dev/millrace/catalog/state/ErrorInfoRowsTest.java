@@ -49,7 +49,7 @@ final class ErrorInfoRowsTest extends AbstractResultsTest {
 
     assertThat(job.errorInfo()).isEmpty();
     assertThat(job.failures().getFirst().errorInfo()).isEmpty();
-    assertThat(JobInfo.of(job).canRetryFailed()).isTrue();
+    assertThat(JobInfo.of(job).canRetryFailed()).isFalse();
   }
 
   @Test
