@@ -420,10 +420,10 @@ public final class BucketTree implements FileTree, AutoCloseable {
             Optional.of(now),
             /* mode= */ Optional.empty(),
             /* sparse= */ false);
-    added(
-        path,
+    Found.File stored =
         store.store(
-            path, Optional.empty(), bytes.length, link, () -> new ByteArrayInputStream(bytes)));
+            path, Optional.empty(), bytes.length, link, () -> new ByteArrayInputStream(bytes));
+    entryChanged(path, stored.createdMillis());
   }
 
   /// Emulates a hard link by copying the file with its attributes.
@@ -434,7 +434,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     FileAttributes old = source.attributes();
     Optional<Instant> modified = Optional.of(entry(source).modified());
     var attributes = new FileAttributes(old.kind(), modified, old.mode(), old.sparse());
-    added(to, store.copy(source.ref(), to, attributes));
+    entryChanged(to, store.copy(source.ref(), to, attributes).createdMillis());
   }
 
   /// Creates a folder by storing its marker. `store.key` is called first only to validate the name.
@@ -443,7 +443,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
   public void makeFolder(String path) {
     store.key(path);
     Found.File marker = store.storeFolder(path, FileAttributes.NONE);
-    added(path, marker);
+    entryChanged(path, marker.createdMillis());
     times.forget(path);
     // A parent with a time is readable as a whole, on a node that gives a new folder its marker's
     // time.
@@ -454,10 +454,6 @@ public final class BucketTree implements FileTree, AutoCloseable {
     } else if (find(path) instanceof Found.Nothing) {
       local.addFolder(path);
     }
-  }
-
-  private void added(String path, Found.File file) {
-    entryChanged(path, file.createdMillis());
   }
 
   private void entryChanged(String path, long timeMillis) {

@@ -376,7 +376,7 @@ public final class CatalogCopier {
                 BucketName.CATALOG, name.key(), version, key, /* md5= */ false));
 
     try {
-      body.writeTo(new WriterSink(writer, beforeEachWrite));
+      body.writeTo(sinkOf(writer, beforeEachWrite));
       ContentWriter.Written written = writer.finish(/* lastPiece= */ true);
 
       catalog.execute(
@@ -442,20 +442,14 @@ public final class CatalogCopier {
         .forEach(_ -> copyLogMeanwhile());
   }
 
-  /// A stream over a writer. Closing it does not finish the writer.
-  private static final class WriterSink extends BlockOutput {
-    private final ContentWriter writer;
-    private final Runnable beforeEachWrite;
-
-    WriterSink(ContentWriter writer, Runnable beforeEachWrite) {
-      this.beforeEachWrite = beforeEachWrite;
-      this.writer = writer;
-    }
-
-    @Override
-    public void write(byte[] source, int offset, int length) {
-      beforeEachWrite.run();
-      writer.write(source, offset, length);
-    }
+  /// Returns a stream over a writer. Closing it does not finish the writer.
+  private static OutputStream sinkOf(ContentWriter writer, Runnable beforeEachWrite) {
+    return new BlockOutput() {
+      @Override
+      public void write(byte[] source, int offset, int length) {
+        beforeEachWrite.run();
+        writer.write(source, offset, length);
+      }
+    };
   }
 }

@@ -93,17 +93,13 @@ public final class CatalogRollback {
     if (name.isEmpty()) {
       return replaced.getLast();
     }
-    return replaced.stream()
-        .filter(folder -> name.get().equals(String.valueOf(folder.getFileName())))
-        .findFirst()
-        .orElseThrow(() ->
-            new MillraceException(
-                ErrorCode.NO_SUCH_FILE,
-                "catalog '%s': no replaced catalog has this name: use one of ".formatted(name.get())
-                    + String.join(
-                        ", ",
-                        replaced.stream()
-                            .map(folder -> String.valueOf(folder.getFileName()))
-                            .toList())));
+    List<String> names = replaced.stream().map(it -> String.valueOf(it.getFileName())).toList();
+    if (!names.contains(name.get())) {
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_FILE,
+          "catalog '%s': no replaced catalog has this name: use one of %s"
+              .formatted(name.get(), String.join(", ", names)));
+    }
+    return replaced.get(names.indexOf(name.get()));
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.storage;
 
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
@@ -90,11 +91,9 @@ public final class StorageBackgroundTasks implements Registration {
   }
 
   private static Optional<Volume> lookUpVolume(Peers peers, VolumeId volume) {
-    try {
-      return peers.callLeader(VolumeCalls.ROW, volume, LEADER_TIMEOUT);
-    } catch (MillraceException _) {
-      return Optional.empty(); // The next leader's check will find the damage.
-    }
+    // If no leader responds, the next leader's check will find the damage.
+    return Failures.emptyOnFailure(() -> peers.callLeader(VolumeCalls.ROW, volume, LEADER_TIMEOUT))
+        .flatMap(row -> row);
   }
 
   public Scrubber scrubber() {

@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.DiskId;
-import dev.millrace.model.NodeId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.net.ClusterView;
@@ -20,8 +19,6 @@ import dev.millrace.wire.volume.FencingToken;
 import dev.millrace.wire.volume.VolumeCalls;
 import dev.millrace.wire.volume.VolumeCalls.ChunkSelection;
 import dev.millrace.wire.volume.VolumeCalls.Fenced;
-import dev.millrace.wire.volume.VolumePart;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -89,15 +86,17 @@ final class VolumeOrders implements Registration {
             serveOrder(
                 VolumeCalls.PULL,
                 pull ->
-                    withDiskPermit(
-                        pull.selection().volume(),
-                        () -> pull(volumes, pull.selection(), pull.source()))),
+                    fetch(
+                        pull.selection(),
+                        it -> volumes.pull(it.volume(), it.epoch(), it.chunks(), pull.source()))),
             serveOrder(
                 VolumeCalls.REBUILD,
-                it ->
-                    withDiskPermit(
-                        it.selection().volume(),
-                        () -> rebuild(volumes, it.selection(), it.sources()))),
+                order ->
+                    fetch(
+                        order.selection(),
+                        it ->
+                            volumes.rebuild(
+                                it.volume(), it.epoch(), it.chunks(), order.sources()))),
             serveOrder(
                 VolumeCalls.CENSUS,
                 request ->
@@ -110,15 +109,10 @@ final class VolumeOrders implements Registration {
                             VolumeCalls.CENSUS_PAGE_CHUNKS)));
   }
 
-  private static ChunkSelection pull(VolumeService volumes, ChunkSelection order, NodeId source) {
-    ChunkSet missing = volumes.pull(order.volume(), order.epoch(), order.chunks(), source);
-    return new ChunkSelection(order.volume(), order.epoch(), missing);
-  }
-
-  private static ChunkSelection rebuild(
-      VolumeService volumes, ChunkSelection order, List<VolumePart> sources) {
-    ChunkSet missing = volumes.rebuild(order.volume(), order.epoch(), order.chunks(), sources);
-    return new ChunkSelection(order.volume(), order.epoch(), missing);
+  /// Runs an order that fetches chunks, and responds with those that are still missing.
+  private ChunkSelection fetch(ChunkSelection order, Function<ChunkSelection, ChunkSet> action) {
+    return new ChunkSelection(
+        order.volume(), order.epoch(), withDiskPermit(order.volume(), () -> action.apply(order)));
   }
 
   /// Serves an order that applies to one volume and has no result.
