@@ -47,9 +47,11 @@ final class Campaign {
             new RuleWorkload(testbed),
             new RetentionWorkload(testbed),
             new SmallWritesWorkload(testbed, Integer.getInteger("millrace.campaign.writers", 48)),
-            new JobWorkload(testbed),
+            JobWorkload.checksums(testbed),
+            JobWorkload.plannedPipelines(testbed),
             new StepWorkload(testbed),
             new WatcherWorkload(testbed),
+            new RunnerWorkload(testbed),
             new BackupWorkload(testbed, keys, machines.all().getFirst().cli()),
             keys);
   }
