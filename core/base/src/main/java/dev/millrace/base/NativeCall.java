@@ -70,10 +70,6 @@ public final class NativeCall {
     }
   }
 
-  /// Returns a function pointer through which native code can call `target`, until `arena` closes.
-  public static MemorySegment callback(MethodHandle target, FunctionDescriptor type, Arena arena) {
-    return Linker.nativeLinker().upcallStub(target, type, arena);
-  }
 
   static SymbolLookup libc() {
     return Linker.nativeLinker().defaultLookup();

@@ -39,7 +39,7 @@ final class FolderZipTest {
     }
     shell.store("lab", "d/marker/", "");
     shell.store("lab", "d-beside", "no");
-    try (FolderZip zip = FolderZip.of(shell.millrace.files(), LAB, "d/")) {
+    try (FolderZip zip = FolderZip.of(shell.millrace.files(), LAB, "d/", List.of(), List.of("d/"))) {
       write(zip);
     }
     assertThat(read())
@@ -63,7 +63,7 @@ final class FolderZipTest {
     shell.store("lab", "a", Shell.LONG);
     shell.store("lab", "b", "b");
     Files files = shell.millrace.files();
-    try (FolderZip zip = FolderZip.of(files, LAB, "")) {
+    try (FolderZip zip = FolderZip.of(files, LAB, "", List.of(), List.of(""))) {
       files.destroy(files.stat(ObjectRef.current(LAB, new ObjectKey("b"))).ref());
       assertThatThrownBy(() -> write(zip)).isInstanceOf(MillraceException.class);
     }

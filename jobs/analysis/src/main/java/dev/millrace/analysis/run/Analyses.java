@@ -45,12 +45,7 @@ public final class Analyses {
   ///
   /// @param path the folder for the result, without a trailing `/`
   /// @param inputs the recording's files, with the main file first
-  public Analysis start(
-      BucketName bucket, String path, List<AnalysisOperations.Input> inputs, Template template) {
-    return start(bucket, path, inputs, template, /* cutoff= */ Optional.empty());
-  }
-
-  /// Starts an analysis that may replace any file in its folder that wasn't saved after `cutoff`.
+  /// @param cutoff if present, any file in the folder that wasn't saved after it may be replaced
   public Analysis start(
       BucketName bucket,
       String path,

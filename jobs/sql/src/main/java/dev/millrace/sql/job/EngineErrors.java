@@ -107,9 +107,6 @@ final class EngineErrors {
     return WRAPPER.matcher(message).replaceFirst("");
   }
 
-  static MillraceException explain(Engine.Failure failure, String sql) {
-    return explain(unwrapped(failure), sql);
-  }
 
   /// Translates one message. Some errors are raised by SQL that Millrace itself has generated, and
   /// have the marker `SqlQuotes.QUESTION` after the error class. If such an error mentions
