@@ -70,7 +70,6 @@ public final class NativeCall {
     }
   }
 
-
   static SymbolLookup libc() {
     return Linker.nativeLinker().defaultLookup();
   }

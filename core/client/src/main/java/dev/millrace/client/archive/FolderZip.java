@@ -92,13 +92,13 @@ public final class FolderZip implements AutoCloseable {
     this.files = files;
   }
 
-
   /// Lists some of the files and folders under a prefix. It fails when one of them is missing.
   ///
   /// @param prefix is removed from each key to give the name in the archive
   /// @param keys the full keys of single files
   /// @param folders the full paths of folders, which are archived with all their contents
-  /// @throws MillraceException NO_SUCH_KEY if one is missing, TOO_LARGE if there are too many files, or BUSY while other large archives are being written
+  /// @throws MillraceException NO_SUCH_KEY if one is missing, TOO_LARGE if there are too many
+  ///   files, or BUSY while other large archives are being written
   public static FolderZip of(
       Files files, BucketName bucket, String prefix, List<ObjectKey> keys, List<String> folders) {
     UnaryOperator<String> naming =

@@ -15,6 +15,8 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.Remaining;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.TaskFailure;
@@ -97,6 +99,7 @@ public final class JsonViews {
         new JsonFields()
             .with("id", job.id().toString())
             .with("program", job.spec().program().displayName())
+            .withOptional("split", split(job.spec().program()))
             .withOptional("owner", job.spec().owner().map(JobOwner::name))
             .with("priority", job.spec().options().priority().word())
             .with("state", Printable.word(job.state()))
@@ -132,6 +135,16 @@ public final class JsonViews {
     // How the job is distributed over the nodes.
     progress.spread().ifPresent(spread -> fields.withAll(WorkJsonViews.spread(spread)));
     return fields;
+  }
+
+  /// How a shell command's input could be split into pieces. Other programs have no such setting.
+  private static Optional<String> split(Program program) {
+    if (!(program instanceof Program.Executable command) || command.isStep()) {
+      return Optional.empty();
+    }
+    ProgramSettings settings = command.settings();
+    boolean wholeFiles = settings.each() || settings.asFile() || settings.rows();
+    return Optional.of(Printable.word(wholeFiles ? Program.Cut.Unit.WHOLE : command.cut().unit()));
   }
 
   /// A job with its inputs.

@@ -39,7 +39,8 @@ final class FolderZipTest {
     }
     shell.store("lab", "d/marker/", "");
     shell.store("lab", "d-beside", "no");
-    try (FolderZip zip = FolderZip.of(shell.millrace.files(), LAB, "d/", List.of(), List.of("d/"))) {
+    try (FolderZip zip =
+        FolderZip.of(shell.millrace.files(), LAB, "d/", List.of(), List.of("d/"))) {
       write(zip);
     }
     assertThat(read())

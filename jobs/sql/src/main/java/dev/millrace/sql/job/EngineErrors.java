@@ -107,7 +107,6 @@ final class EngineErrors {
     return WRAPPER.matcher(message).replaceFirst("");
   }
 
-
   /// Translates one message. Some errors are raised by SQL that Millrace itself has generated, and
   /// have the marker `SqlQuotes.QUESTION` after the error class. If such an error mentions
   /// `--answer`, it asks the user how to read an ambiguous file, and is passed on without advice.

@@ -32,6 +32,7 @@ import dev.millrace.model.ParameterRows;
 import dev.millrace.model.Step;
 import dev.millrace.model.StepResult;
 import dev.millrace.node.EmbeddedNode;
+import dev.millrace.system.process.Cli;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.ObjectMapper;
 
 /// Stored data opens: the former names, named policies, marks, approved login, jobs, bundles and
 /// gaps of an [OldHome] mean what they did in the build that wrote them.
@@ -120,6 +122,17 @@ final class OldRecordsTest {
           .isEqualTo(
               new AlertOperations.AlertSettings(Optional.empty(), "teams", Optional.empty(), true));
     }
+  }
+
+  /// The upgrade guide finds the results that may have been split by this field.
+  @ParameterizedTest
+  @MethodSource("dev.millrace.system.releases.OldHome#withRuns")
+  void theListOfJobsShowsWhichCommandsCouldBeSplit(OldHome old) throws Exception {
+    Cli.Result jobs = Cli.of(old.unpack(work), work).call("jobs", "--json");
+
+    assertThat(new ObjectMapper().readTree(jobs.out()).valueStream())
+        .map(job -> job.path("outputKey").asString() + " " + job.path("split").asString())
+        .contains("counted auto", "unsplit none", "from-table whole");
   }
 
   private static PublicLinks.Listing list(PublicLinks links, String link) {
