@@ -11,7 +11,6 @@ import dev.millrace.client.operation.AccessOperations.ListAccess;
 import dev.millrace.client.operation.AccessOperations.Withhold;
 import dev.millrace.client.operation.AccountOperations.OfUser;
 import dev.millrace.client.operation.AccountOperations.User;
-import dev.millrace.console.admin.PeoplePages;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
@@ -177,13 +176,17 @@ public final class AccessPages {
   private static void revokeKey(ConsoleRequest request) {
     String name = request.path("name");
     request.call(AccessKeyOperations.REVOKE, new RevokeKey(Optional.of(name), request.path("id")));
-    request.done("Revoked the access key.", PeoplePages.url(name));
+    request.done("Revoked the access key.", personUrl(name));
+  }
+
+  private static String personUrl(String name) {
+    return "/people/users/" + Url.encode(name);
   }
 
   private static String returnUrl(Form query) {
     return query
         .optional("user")
-        .map(PeoplePages::url)
+        .map(AccessPages::personUrl)
         .orElse(Url.of("/access", "place", query.text("place")));
   }
 }
