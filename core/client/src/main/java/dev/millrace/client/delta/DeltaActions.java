@@ -138,7 +138,7 @@ public final class DeltaActions {
     List<String> partitionFolders = new ArrayList<>();
     for (; nextField(); json.skipChildren()) {
       switch (json.currentName()) {
-        case "path" -> path = DeltaNames.decode(json.getString());
+        case "path" -> path = DeltaNames.decode(string());
         case "deletionVector" -> hasDeletionVector = !json.hasToken(JsonToken.VALUE_NULL);
         case "partitionValues" -> forEachField(column -> partitionFolders.add("/" + column + "="));
         default -> {}
@@ -201,6 +201,13 @@ public final class DeltaActions {
     }
   }
 
+  private String string() throws IOException {
+    if (!json.hasToken(JsonToken.VALUE_STRING)) {
+      throw new IOException("a path or name is not a string");
+    }
+    return json.getString();
+  }
+
   /// Moves to the value of the current object's next field. Returns false at the object's end.
   private boolean nextField() throws IOException {
     return json.nextName() != null && json.nextToken() != null;
@@ -219,7 +226,7 @@ public final class DeltaActions {
   private void forEachString(Consumer<String> reader) throws IOException {
     if (json.hasToken(JsonToken.START_ARRAY)) {
       for (; json.nextToken() != JsonToken.END_ARRAY; json.skipChildren()) {
-        reader.accept(json.getString());
+        reader.accept(string());
       }
     }
   }

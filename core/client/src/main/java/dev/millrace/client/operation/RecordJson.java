@@ -91,6 +91,7 @@ public final class RecordJson {
             .changeDefaultPropertyInclusion(_ ->
                 JsonInclude.Value.construct(
                     JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS))
+            .changeDefaultNullHandling(it -> it.withContentNulls(Nulls.FAIL))
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
             .enable(EnumFeature.WRITE_ENUMS_TO_LOWERCASE, EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
@@ -101,10 +102,10 @@ public final class RecordJson {
                 DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                 DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS);
-    // Read a missing or null collection as an empty one, but reject null elements.
+    // Read a missing or null collection as an empty one.
     for (Class<?> type : List.of(List.class, Set.class, Map.class)) {
       builder.withConfigOverride(
-          type, it -> it.setNullHandling(JsonSetter.Value.construct(Nulls.AS_EMPTY, Nulls.FAIL)));
+          type, it -> it.setNullHandling(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)));
     }
     return builder.build();
   }

@@ -58,7 +58,13 @@ final class DeltaActionsTest {
   @Test
   void aMalformedFileIsRejected() {
     List<String> malformed =
-        List.of("{'add':{'path':'%'}}", "{'add':", "{'protocol':{'readerFeatures':[", "{} 7");
+        List.of(
+            "{'add':{'path':'%'}}",
+            "{'add':",
+            "{'protocol':{'readerFeatures':[",
+            "{} 7",
+            "{'remove':{'path':{}}}",
+            "{'protocol':{'readerFeatures':[{}]}}");
     for (String log : malformed) {
       assertThatIOException().as(log).isThrownBy(() -> parse(log));
     }

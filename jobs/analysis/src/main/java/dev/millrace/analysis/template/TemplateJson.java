@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.InputCoercionException;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
@@ -132,10 +133,9 @@ public final class TemplateJson {
 
   /// Turns an exception from the JSON parser into a message for the user.
   private static MillraceException unreadable(JacksonException e) {
-    // A syntax error may be thrown directly, or as the cause of another exception.
-    if ((e instanceof StreamReadException ? e : e.getCause())
-        instanceof StreamReadException syntax) {
-      return invalid("", "not JSON in line " + syntax.getLocation().getLineNr(), "correct it");
+    // The parser also reports a number that is too large for its field.
+    if (e instanceof StreamReadException && !(e instanceof InputCoercionException)) {
+      return invalid("", "not JSON in line " + e.getLocation().getLineNr(), "correct it");
     }
     if (e.getPath().isEmpty()) {
       return invalid("", "not a JSON object", SEE_REFERENCE);
