@@ -110,7 +110,7 @@ public final class MissingFiles {
     }
   }
 
-  /// Deletes the watcher's own uploads that no longer exist locally, or holds them.
+  /// Deletes the stored copies of files that have left the folder, or holds them.
   void delete(Connection store, Consumer<String> notices) {
     var extras = new ExtraFiles(store.files().batching(), options.target(), store.stop(), notices);
     List<Content> present = new ArrayList<>();
@@ -148,8 +148,8 @@ public final class MissingFiles {
     files.clearDepartures();
   }
 
-  /// Removes from a map the files that the watcher has no record of uploading. Someone else has
-  /// stored or replaced them, so their absence from the folder doesn't mean that they were deleted.
+  /// Removes from a map the files whose content the watcher has never seen under that name in its
+  /// folder. Their absence from the folder doesn't mean that they were deleted.
   private void leaveOutForeignFiles(Map<String, Listed> storedOnly, Consumer<String> notices) {
     List<String> foreign =
         storedOnly.entrySet().stream()
@@ -162,7 +162,7 @@ public final class MissingFiles {
     if (!foreign.isEmpty() && !foreignFilesAnnounced) {
       foreignFilesAnnounced = true;
       notices.accept(
-          "--delete keeps the stored files that this watcher didn't upload, such as "
+          "--delete keeps the stored files that aren't copies of this folder's files, such as "
               + Text.printable(foreign.getFirst()));
     }
   }

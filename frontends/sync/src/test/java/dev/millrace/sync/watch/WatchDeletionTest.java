@@ -109,7 +109,7 @@ final class WatchDeletionTest {
     assertThat(watch.stored())
         .containsExactly("copy/a.fq", "kept1", "kept2", "kept3", "kept4", "replaced");
     assertThat(watch.problems()).isEmpty();
-    assertThat(watch.err()).contains("didn't upload", "copy/a.fq");
+    assertThat(watch.err()).contains("aren't copies", "copy/a.fq");
   }
 
   @Test
