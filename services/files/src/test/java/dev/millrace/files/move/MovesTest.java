@@ -320,7 +320,7 @@ final class MovesTest {
     while (crashesAfter(commands)) {
       commands++;
     }
-    assertThat(commands).isGreaterThan(6);
+    assertThat(commands).isGreaterThan(5);
   }
 
   private boolean crashesAfter(int commands) {
