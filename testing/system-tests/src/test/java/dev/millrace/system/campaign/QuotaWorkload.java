@@ -109,6 +109,9 @@ final class QuotaWorkload implements Workload {
     long totalBytes = 0;
     for (Bucket bucket : client.files().buckets()) {
       BucketName name = bucket.name();
+      if (name.value().equals(RunnerWorkload.ACCOUNT)) {
+        continue; // It is the personal bucket of another account.
+      }
       Counts recount = Counts.of(Inventory.list(client, name), uploadBytes(name));
       var usage = client.call(QuotaOperations.GET_BUCKET, new RetentionOperations.OfBucket(name));
       var counts =

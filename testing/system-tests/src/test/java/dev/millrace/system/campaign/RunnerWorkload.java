@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// must end with one results folder, one successful run and the right result.
 final class RunnerWorkload implements Workload {
   private static final String BUCKET = "unattended";
-  private static final String ACCOUNT = "robot";
+  static final String ACCOUNT = "robot";
 
   /// The files of a folder, in the order in which they are stored. The last is the marker.
   private static final List<String> FILES = List.of("a", "b", "done");
@@ -82,14 +82,20 @@ final class RunnerWorkload implements Workload {
     restartRunner();
     clients.repeat("sequencer", 15_000, this::storeNextFile);
     clients.repeat("resuming", 15_000, _ -> resumeFailedRuns());
+    clients.repeat("service manager", 5000, _ -> restartExitedRunner());
     clients.repeat("runner restart", 120_000, _ -> restartRunner());
   }
 
-  private void restartRunner() {
+  /// A runner exits if it can't reach its node when it starts. Its systemd unit then restarts it.
+  private synchronized void restartExitedRunner() {
     Process previous = runner;
     if (previous != null && !previous.isAlive()) {
       journal.tolerate("the runner has exited", "status " + previous.exitValue());
+      restartRunner();
     }
+  }
+
+  private synchronized void restartRunner() {
     stopProcesses();
     ProcessBuilder builder =
         pc.builder(
