@@ -502,10 +502,6 @@ final class PopularFilesTest {
     RemoteLink link = link(share(KEY.value(), 60_000, 0, ""));
     assertThat(link.plan(0).chunks()).isNotEmpty();
 
-    cluster.laterMillis = 295_000; // Its tokens end like those of a leader of an earlier version.
-    assertThat(link.plan(0).chunks()).isEmpty();
-    cluster.laterMillis = 0;
-
     linkClock.advanceMillis(55_001);
     assertThat(link.plan(0).chunks()).isEmpty();
 

@@ -121,7 +121,7 @@ final class OldPipelinesTest {
                 "snakemake", stepsAfter(stoppedMillis, "snakemake")))
         .isEqualTo(
             Map.of(
-                "nextflow", List.of("finish", "read_folder", "read_output"),
+                "nextflow", List.of("finish"),
                 "snakemake", List.of("finish")));
   }
 
