@@ -6,6 +6,8 @@ import dev.millrace.base.TaskGroup;
 import dev.millrace.client.access.Capability;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.QuotaOperations;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.node.fixture.EachShell;
@@ -16,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,6 +54,22 @@ final class BatchedCommandsTest {
       shell.write("local/7", "text 7");
       runInBatches(shell, "sync --delete --yes local ~c/");
       assertThat(shell.read("~c/")).containsOnlyKeys("7");
+    }
+  }
+
+  @Test
+  void aCopyThatFillsTheQuotaSaysHowFarItGot(@TempDir Path folder) throws Exception {
+    try (var shell = new EachShell(folder)) {
+      for (int i = 0; i < 5; i++) {
+        shell.write("~a/" + i, "text " + i);
+      }
+      var sevenFiles =
+          new QuotaOperations.SetBucketQuota(
+              new BucketName("lab"), Optional.empty(), Optional.of(7L));
+      var _ = shell.lab.node().call(QuotaOperations.SET_BUCKET, sevenFiles);
+
+      assertThat(shell.run(1, "cp -r ~a/ ~b/")).contains("copied 2 objects");
+      assertThat(shell.read("~b/")).hasSize(2);
     }
   }
 

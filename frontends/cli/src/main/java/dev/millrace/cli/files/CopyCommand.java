@@ -97,7 +97,6 @@ public final class CopyCommand implements Command {
     try (ReferenceCopier copier = new ReferenceCopier(session, move)) {
       session.forEachItem(
           sources, source -> copier.copyAll(source, options, target, sources.size() > 1));
-      copier.summarise();
     }
   }
 

@@ -185,23 +185,18 @@ final class ReferenceCopier implements AutoCloseable {
     }
   }
 
-  /// Prints the totals.
-  synchronized void summarise() {
+  /// Prints the totals, so that a command that fails halfway also says how far it got.
+  @Override
+  public synchronized void close() {
     progress.close();
-    if (json == null && count > 0) {
+    if (json != null) {
+      json.close();
+    } else if (count > 0) {
       session.line(
           (move ? "moved " : "copied ")
               + Printable.count(count, "object")
               + ", "
               + ByteUnits.format(bytes));
-    }
-  }
-
-  @Override
-  public void close() {
-    progress.close();
-    if (json != null) {
-      json.close();
     }
   }
 }

@@ -104,7 +104,6 @@ public final class RemoveCommand implements Command {
             }
             affected.warnAboutLinks();
           });
-      report.summarise();
     }
   }
 

@@ -90,9 +90,12 @@ final class RemoveReport implements AutoCloseable {
     return destroysVersions ? "destroy" : "remove";
   }
 
-  /// Prints the totals.
-  synchronized void summarise() {
-    if (json == null && count > 0) {
+  /// Prints the totals, so that a command that fails halfway also says how far it got.
+  @Override
+  public synchronized void close() {
+    if (json != null) {
+      json.close();
+    } else if (count > 0) {
       session.line(
           (dryRun ? "would " + verb() : destroysVersions ? "destroyed" : "removed")
               + " "
@@ -102,13 +105,6 @@ final class RemoveReport implements AutoCloseable {
                   : permanentCount == count
                       ? " permanently"
                       : ", " + permanentCount + " of them permanently"));
-    }
-  }
-
-  @Override
-  public synchronized void close() {
-    if (json != null) {
-      json.close();
     }
   }
 }
