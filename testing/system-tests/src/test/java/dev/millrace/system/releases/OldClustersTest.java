@@ -49,6 +49,7 @@ final class OldClustersTest {
   void theFormatRisesByItselfAndEveryVersionIsThere(OldHome old) throws Exception {
     Path home = old.unpack(work);
     foundClusterWithoutWriting(home);
+    int expectedFormat = Math.max(formatOf(home), FeatureFormat.oldest());
     Cli cli = Cli.of(home, work);
 
     List<String> up = new ArrayList<>(List.of("up", "--port", "0", "--set", "s3.port=0"));
@@ -66,7 +67,7 @@ final class OldClustersTest {
         assertThat(client.files().moveFolder(new BucketName("lab"), "größe 日本/", "moved/"))
             .isNotEmpty();
         Await.until("the home has the format", () -> formatOf(home), it -> it >= 14);
-        assertThat(formatOf(home)).isEqualTo(FeatureFormat.oldest());
+        assertThat(formatOf(home)).isEqualTo(expectedFormat);
         assertThat(client.admin().cluster().finishUpgrade()).isEqualTo(FeatureFormat.newest());
       }
       node.stop();

@@ -65,6 +65,11 @@ record OldHome(String name) {
     return withSteps().stream().filter(home -> !home.name.startsWith("0.7.")).toList();
   }
 
+  /// The homes of release 0.9.0 and later.
+  static List<OldHome> withRunners() throws IOException {
+    return withRuns().stream().filter(home -> !home.name.startsWith("0.8.")).toList();
+  }
+
   /// The homes whose backup target is kept too.
   static List<OldHome> withBackups() throws IOException {
     return having(BACKUP);

@@ -117,7 +117,8 @@ final class OldRecordsTest {
 
       assertThat(node.call(WatcherOperations.LIST_WATCHERS, Operation.NONE).watchers())
           .map(watcher -> watcher.owner() + " on " + watcher.host())
-          .containsExactly("writer on scope");
+          .containsOnlyOnce("writer on scope")
+          .hasSize(OldHome.withRunners().contains(old) ? 2 : 1);
       assertThat(node.call(AlertOperations.GET_SETTINGS, Operation.NONE))
           .isEqualTo(
               new AlertOperations.AlertSettings(Optional.empty(), "teams", Optional.empty(), true));
@@ -132,7 +133,10 @@ final class OldRecordsTest {
 
     assertThat(new ObjectMapper().readTree(jobs.out()).valueStream())
         .map(job -> job.path("outputKey").asString() + " " + job.path("split").asString())
-        .contains("counted auto", "unsplit none", "from-table whole");
+        .contains(
+            OldHome.withRunners().contains(old) ? "counted exact" : "counted auto",
+            "unsplit none",
+            "from-table whole");
   }
 
   private static PublicLinks.Listing list(PublicLinks links, String link) {

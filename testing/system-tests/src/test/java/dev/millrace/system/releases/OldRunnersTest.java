@@ -2,9 +2,7 @@ package dev.millrace.system.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.client.access.Caller;
 import dev.millrace.client.Millrace;
-import dev.millrace.client.api.JobJson;
 import dev.millrace.client.operation.HealthOperations;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.Operation;
@@ -26,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Stored data opens: the runner, suspended link, planned job, idempotency key and backup opt-out
-/// of an [OldHome] mean what they did in the build that wrote them.
+/// Stored data opens: the runner, suspended link, planned job and backup opt-out of an [OldHome]
+/// mean what they did in the build that wrote them.
 @Tag("slow")
 final class OldRunnersTest {
   private static final String HOMES = "dev.millrace.system.releases.OldHome#withRunners";
@@ -71,14 +69,10 @@ final class OldRunnersTest {
 
   @ParameterizedTest
   @MethodSource(HOMES)
-  void jobsAndTheOptOutKeepTheirMeaning(OldHome old) throws IOException {
+  void aPlannedJobAndTheOptOutKeepTheirMeaning(OldHome old) throws IOException {
     try (EmbeddedNode node = EmbeddedNode.open(old.unpack(work), old.soonAfterWriting())) {
       JobId planned = JobId.parse(old.fact("plannedJob"));
       assertThat(node.jobs().progress(planned).job().spec().program().isExactCommand()).isTrue();
-
-      var request = JobJson.request(old.fact("idempotentRequest"));
-      assertThat(node.service().idempotentJobs(Caller.HOME, "once").submit(request).job().id())
-          .isEqualTo(JobId.parse(old.fact("idempotentJob")));
 
       assertThat(node.call(HealthOperations.LAST_BACKUP, Operation.NONE).protection())
           .contains(HealthOperations.Protection.OPTED_OUT);

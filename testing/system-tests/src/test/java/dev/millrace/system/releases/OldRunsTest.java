@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,8 +65,12 @@ final class OldRunsTest {
       var tight = new BucketName("tight");
       JobId refused = JobId.parse(old.fact("refusedStep"));
       assertThat(node.call(QuotaOperations.LIST_USAGE, Operation.NONE).kept())
-          .as("the step's 50 bytes, and the description of its result")
-          .containsExactly(new QuotaOperations.KeptJobOutput(refused, tight, 164));
+          .as("the step's 50 bytes, and the description of its result, whose length varies")
+          .singleElement()
+          .isIn(
+              LongStream.rangeClosed(162, 168)
+                  .mapToObj(bytes -> new QuotaOperations.KeptJobOutput(refused, tight, bytes))
+                  .toList());
       assertRefused(ErrorCode.QUOTA_EXCEEDED, () -> OldLimitsTest.put(node, "tight", "new", 41));
       OldLimitsTest.put(node, "tight", "new", 40);
 

@@ -83,7 +83,7 @@ final class OldServicesTest {
       succeed(cli, CHANGE_INPUTS);
       assertThat(keys(cli, "study/sums/")).containsExactly("sums/kept.csv", "sums/new.csv");
       boolean sameEngine =
-          OldHome.withSteps().contains(old) && Instructions.load().find("sql").semantics() == 5;
+          OldHome.withRunners().contains(old) && Instructions.load().find("sql").semantics() == 6;
       assertThat(keys(cli, "--versions study/sums/kept.csv"))
           .as("computed again only by a new version of the query program")
           .hasSize(sameEngine ? 1 : 2);
