@@ -23,10 +23,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Commands with `--split auto` or no splitting option, and commands without a sandbox.
 @Timeout(60)
 final class AutoCutTest {
+  private static final Program.Cut WHOLE = new Program.Cut(Program.Cut.Unit.WHOLE, 0, "");
+
   private final JobFixture fixture = new JobFixture();
 
   @AfterEach
@@ -65,6 +69,50 @@ final class AutoCutTest {
             "1 input: a CSV table, split between rows; --header 1 passes the first row to every piece",
             "2 inputs: binary, not split");
     assertThat(output(ended)).startsWith("3000000\n").endsWith("\n3000000\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "##fileformat=VCFv4.2\n#CHROM\tPOS\n",
+        "@HD\tVN:1.6\n",
+        "name\0\0ustar\n",
+        "\0h\0e\0a\0d\0e\0r\0s\0\n"
+      })
+  void filesWithTheirOwnHeadersAreJoinedOnlyOnRequest(String header) {
+    ObjectRef anna = fixture.put("anna", header + "1\n");
+    ObjectRef bob = fixture.put("bob", header + "2\n");
+    String unknownTool = "dd status=none | tail -n 1";
+
+    JobProgress refused = run(unknownTool, Program.Cut.EXACT, false, anna, bob);
+
+    assertThat(refused.job().error().orElseThrow().toString())
+        .contains("'anna' and 'bob'", "--split whole", "--split none");
+    assertThat(output(run(unknownTool, WHOLE, false, anna, bob))).isEqualTo("1\n2\n");
+    assertThat(output(run(unknownTool, Program.Cut.NONE, false, anna, bob))).isEqualTo("2\n");
+    assertThat(output(run(unknownTool, Program.Cut.EXACT, false, anna, fixture.put("empty", ""))))
+        .isEqualTo("1\n");
+    assertThat(output(run("cat|" + unknownTool, Program.Cut.EXACT, false, anna, bob)))
+        .isEqualTo("2\n");
+  }
+
+  @Test
+  void aCommandThatUsesItsInputsNameIsNotGivenSeveralFiles() {
+    ObjectRef first = fixture.put("first", "a\n");
+    ObjectRef second = fixture.put("second", "b\n");
+    String label = "sed \"s/^/$MILLRACE_INPUT /\"";
+
+    assertThat(
+            run(label, Program.Cut.EXACT, false, first, second)
+                .job()
+                .error()
+                .orElseThrow()
+                .toString())
+        .contains("MILLRACE_INPUT", "--split whole");
+    assertThat(output(run(label, WHOLE, false, first, second))).isEqualTo("first a\nsecond b\n");
+    assertThat(output(run(label, Program.Cut.EXACT, false, first))).isEqualTo("first a\n");
+    assertThat(output(run("dd status=none", Program.Cut.EXACT, false, first, second)))
+        .isEqualTo("a\nb\n");
   }
 
   @Test

@@ -56,11 +56,19 @@ final class ExecutableCall implements Call {
   private final InputCutter cutter;
   private final Shell shell;
   private final List<String> notLimited;
+  private final boolean joinsByDefault;
 
   /// Creates a call of `program`.
   ///
   /// @param notLimited the resources whose limits this machine's sandbox can't enforce
-  ExecutableCall(Executable program, InputCutter cutter, Shell shell, List<String> notLimited) {
+  /// @param joinsByDefault whether the inputs are joined only because there is no splitting option
+  ExecutableCall(
+      Executable program,
+      InputCutter cutter,
+      Shell shell,
+      List<String> notLimited,
+      boolean joinsByDefault) {
+    this.joinsByDefault = joinsByDefault;
     this.cutter = cutter;
     this.program = program;
     this.shell = shell;
@@ -173,6 +181,9 @@ final class ExecutableCall implements Call {
     // input could be the job's last, which gets no added line feed.
     boolean reusable = true;
     for (List<InputSlice> slices : runs) {
+      if (joinsByDefault) {
+        JoinedInputs.check(program.command(), slices);
+      }
       // True for a VCF or SAM file with a header, if the user gave no option for handling headers.
       boolean headerDetected =
           slices.getFirst().formatHeaderPrefix().isPresent()

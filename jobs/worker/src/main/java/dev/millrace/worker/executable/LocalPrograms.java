@@ -349,7 +349,8 @@ public final class LocalPrograms implements Programs {
             executable.settings(),
             options,
             viewer);
-    ExecutableCall call = new ExecutableCall(perRun, cutter, shell, unenforcedLimits);
+    ExecutableCall call =
+        new ExecutableCall(perRun, cutter, shell, unenforcedLimits, /* joinsByDefault= */ planned);
     if (!executable.settings().byKey() && !executable.settings().keySeparator().isEmpty()) {
       throw invalid("--key-separator", "it works only with --by-key");
     }
