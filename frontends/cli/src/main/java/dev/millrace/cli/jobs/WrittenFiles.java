@@ -158,7 +158,7 @@ public final class WrittenFiles {
     return new MillraceException(
         ErrorCode.PRECONDITION_FAILED,
         Printable.of(PathNames.shown(file))
-            + ": it was kept, because it has been edited or is not a result of the same input: choose another output folder, move the file, or add --replace");
+            + ": it was kept, because it has been edited or is not recorded as a result of the same input: choose another output folder, move the file, or add --replace");
   }
 
   /// Returns the selected files that still exist, and drops the missing ones from the manifest.
