@@ -1,6 +1,7 @@
 package dev.millrace.system.crash;
 
 import dev.millrace.model.JobOptions;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,10 +67,11 @@ enum JobShape {
     return new Program.Executable(text, Program.Cut.LINES, Optional.empty(), false, List.of());
   }
 
-  /// The command runs without a sandbox when it needs a file of the machine.
+  /// The command runs without a sandbox when it needs a file of the machine. It may replace the
+  /// older file that the writer sometimes stores first.
   JobOptions options() {
     JobOptions usual = JobOptions.USUAL;
-    return new JobOptions(usual.limits(), this == FAILING, usual.priority());
+    return new JobOptions(usual.limits(), this == FAILING, usual.priority()).with(Overwrite.ALWAYS);
   }
 
   /// Whether the answer consists of files.
