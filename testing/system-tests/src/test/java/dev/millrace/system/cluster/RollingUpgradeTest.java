@@ -80,6 +80,7 @@ final class RollingUpgradeTest {
         assertFullSandboxIsRequired(presentCli);
         assertNoClobberWorks(presentCli);
         assertCommandIsExact(presentCli, "moves/size");
+        Cluster.ends(presentCli, 0, "backup", "opt-out");
         load.awaitProgress();
         assertThat(load.verify()).isEmpty();
       }
@@ -132,6 +133,7 @@ final class RollingUpgradeTest {
   /// A leader of the release finishes at its own format. One that knows a newer format refuses.
   private static void assertFormatStays(Cluster cluster) throws Exception {
     assertCommandIsExact(cluster.cli(), "moves/early");
+    assertThat(cluster.cli().run("backup", "opt-out").status()).isNotZero();
     Cli.Result finish = cluster.cli().run("upgrade", "finish");
     assertThat(finish.out() + finish.err())
         .containsPattern(
