@@ -92,7 +92,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-cli.version>1.11.0</commons-cli.version>
     <errorprone.version>2.54.0</errorprone.version>
-    <jackson.version>3.3.0</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <jetty.version>12.1.16</jetty.version>
     <jeromq.version>0.6.0</jeromq.version>
     <jline.version>4.7.1</jline.version>

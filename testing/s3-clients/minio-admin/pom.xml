@@ -11,7 +11,13 @@
     <dependency>
       <groupId>io.minio</groupId>
       <artifactId>minio-admin</artifactId>
-      <version>8.5.17</version>
+      <version>8.6.0</version>
+    </dependency>
+    <!-- The artifact okhttp has no classes. Only Gradle finds this one by itself. -->
+    <dependency>
+      <groupId>com.squareup.okhttp3</groupId>
+      <artifactId>okhttp-jvm</artifactId>
+      <version>5.1.0</version>
     </dependency>
   </dependencies>
   <build>
