@@ -1,6 +1,7 @@
 package dev.millrace.cli.jobs;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
@@ -34,7 +35,7 @@ public final class JobCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .flag("Wait for the job to finish", "--wait")
+        .flag("Wait for the job to finish, and exit with 1 unless it succeeded", "--wait")
         .flag("List every task attempt with its node, slot, timing and outcome", "--pieces")
         .words("ID", /* fewest= */ 1, /* most= */ 1, "The job to show");
   }
@@ -59,6 +60,18 @@ public final class JobCommand implements Command {
       printDetails(progress, jobs.explain(id, Explanation.SHOWN_INPUTS), session);
       JobInfo job = progress.job();
       history.ifPresent(whole -> printAttempts(whole, job, session));
+    }
+    if (arguments.flag("--wait")) {
+      reportUnlessSucceeded(progress.job(), session);
+    }
+  }
+
+  private static void reportUnlessSucceeded(JobInfo job, Session session) {
+    switch (job.state()) {
+      case FAILED -> session.report(ErrorCode.JOB_FAILED, "job " + job.id() + ": it failed");
+      case CANCELLED ->
+          session.report(ErrorCode.CANCELLED, "job " + job.id() + ": it was cancelled");
+      case ACCEPTED, RUNNING, SUCCEEDED -> {}
     }
   }
 

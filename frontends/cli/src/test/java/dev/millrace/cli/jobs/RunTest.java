@@ -422,8 +422,12 @@ final class RunTest {
     String id = shell.run("jobs", "--json").json().get(0).get("id").asString();
     assertThat(shell.run("job", id).out())
         .contains("state     failed", "after 1.5 s", "failure   job " + id);
-    assertThat(shell.run("job", id, "--wait", "--json").json().get("state").asString())
-        .isEqualTo("failed");
+    assertThat(shell.run("job", id).status()).isZero();
+    Outcome waited = shell.run("job", id, "--wait", "--json");
+    assertThat(waited.json().get("state").asString()).isEqualTo("failed");
+    assertThat(waited.status()).isEqualTo(1);
+    String succeeded = shell.run("jobs", "--json").json().get(1).get("id").asString();
+    assertThat(shell.run("job", succeeded, "--wait").status()).isZero();
     assertThat(shell.run("cancel", id).out()).isEqualTo("job " + id + " failed\n");
     assertThat(shell.run("cancel", id, "--json").json()).hasSize(1);
     assertThat(shell.run("job", "nonsense").status()).isEqualTo(2);
