@@ -31,7 +31,7 @@ final class StripedBackupScriptTest {
       cluster.ok("mb", "cold", "--policy", "erasure(2,1)");
       cluster.ok("put", "in/", "cold/");
       assertThat(cluster.ok("stat", "cold/9000000")).contains("erasure(2,1)");
-      String added = cluster.ok("backup", "init", "usb", "--json");
+      String added = cli.call("backup", "init", "usb", "--json").out();
       key = new ObjectMapper().readTree(added).required("recoveryKey").asString();
       cluster.ok("backup", "run");
     }
