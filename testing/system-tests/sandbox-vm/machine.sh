@@ -61,7 +61,9 @@ fi
 # The console gets no login prompt, which would hang up on those who write there.
 boot() {
   chmod -R a+rX "$scratch/payload"
-  mke2fs -q -t ext4 -d "$scratch/payload" "$scratch/payload.img" 1500M
+  local used_mib
+  used_mib=$(du -sm "$scratch/payload" | cut -f1)
+  mke2fs -q -t ext4 -d "$scratch/payload" "$scratch/payload.img" "$((used_mib * 5 / 4 + 200))M"
   echo "Booting …" >&2
   : > "$folder/results"
   timeout --foreground "$most_seconds" qemu-system-x86_64 "${machine[@]}" -smp "$processors" -m 2048 \
