@@ -28,11 +28,15 @@ final class CompressorFingerprint {
     return of(
         "gzip " + level,
         sample -> {
-          try (var deflater = new Deflater(level, /* nowrap= */ true)) {
+          // The Windows tests run on Java 24, where a Deflater isn't AutoCloseable.
+          Deflater deflater = new Deflater(level, /* nowrap= */ true);
+          try {
             byte[] compressed = new byte[2 * sample.length];
             deflater.setInput(sample);
             deflater.finish();
             return Arrays.copyOf(compressed, deflater.deflate(compressed));
+          } finally {
+            deflater.end();
           }
         });
   }

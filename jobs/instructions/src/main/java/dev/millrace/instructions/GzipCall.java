@@ -40,7 +40,8 @@ record GzipCall(int level) implements Call {
     byte[] compressed = new byte[STEP_BYTES];
     CRC32 crc = new CRC32();
     // The Windows tests run on Java 24, where a Deflater isn't AutoCloseable.
-    try (var deflater = new Deflater(level, /* nowrap= */ true)) {
+    Deflater deflater = new Deflater(level, /* nowrap= */ true);
+    try {
       output.write(HEADER);
       for (Segment segment : input.segments()) {
         long position = 0;
@@ -59,6 +60,8 @@ record GzipCall(int level) implements Call {
       while (!deflater.finished()) {
         output.write(compressed, 0, deflater.deflate(compressed));
       }
+    } finally {
+      deflater.end();
     }
     ByteBuffer trailer = ByteBuffer.allocate(TRAILER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     trailer.putInt((int) crc.getValue()).putInt((int) input.sizeBytes());
