@@ -26,7 +26,8 @@ final class OpenApi {
   /// Matches a variable in a path template, such as `{name}` in `/rules/{name}`.
   private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
 
-  private final JsonSchemas operationSchemas = JsonSchemas.forOperations();
+  private final JsonSchemas requestSchemas = JsonSchemas.forRequests();
+  private final JsonSchemas responseSchemas = JsonSchemas.forResponses();
   private final JsonSchemas customRouteSchemas = JsonSchemas.forCodecs();
 
   private OpenApi() {}
@@ -79,7 +80,7 @@ final class OpenApi {
         object().put("operationId", operation.name()).put("summary", operation.summary());
     // `request` starts with all fields of the request record. `extractParameter` removes those that
     // are sent in the path or the query, and the remaining fields form the body.
-    ObjectNode request = operationSchemas.of(operation.request());
+    ObjectNode request = requestSchemas.of(operation.request());
     ArrayNode parameters = item.putArray("parameters");
     variables(route.template())
         .forEach(name -> parameters.add(extractParameter(name, "path", request)));
@@ -95,7 +96,7 @@ final class OpenApi {
     } else {
       addJson(
           responses.putObject("200").put("description", "Done"),
-          operationSchemas.of(operation.answer()));
+          responseSchemas.of(operation.answer()));
     }
     return item;
   }

@@ -66,11 +66,16 @@ public final class JsonSchemas {
     this.generator = new SchemaGenerator(config.build());
   }
 
-  /// Returns a generator for the request and response records of an `Operation`, which [RecordJson]
-  /// reads and writes.
-  public static JsonSchemas forOperations() {
+  /// Returns a generator for the request records of an `Operation`, which [RecordJson] reads.
+  public static JsonSchemas forRequests() {
     return new JsonSchemas(
         type -> type.isPrimitive() || MAY_BE_EMPTY.contains(type), RecordJson.UPPER_CASE_ENUMS);
+  }
+
+  /// Returns a generator for the response records of an `Operation`. [RecordJson] writes all of
+  /// their fields, except for an empty `Optional`.
+  public static JsonSchemas forResponses() {
+    return new JsonSchemas(Optional.class::equals, RecordJson.UPPER_CASE_ENUMS);
   }
 
   /// Returns a generator for the records of this package, which describe the JSON of the API's

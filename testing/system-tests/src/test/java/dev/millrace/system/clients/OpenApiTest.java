@@ -59,6 +59,8 @@ final class OpenApiTest {
       assertThat(grant.at("/parameters/0/in").asString()).isEqualTo("path");
       assertThat(grant.at("/requestBody/content/application~1json/schema/properties/bucket"))
           .hasToString("{\"type\":\"string\"}");
+      JsonNode nodes = paths.at("/~1api~1v1~1nodes/get/responses/200/content/application~1json");
+      assertThat(nodes.at("/schema/required")).hasToString("[\"nodes\"]");
     }
   }
 }
