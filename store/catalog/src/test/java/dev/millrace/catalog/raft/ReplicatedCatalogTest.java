@@ -319,11 +319,22 @@ final class ReplicatedCatalogTest {
 
   @Test
   void aMasterThatSawItsOwnRemovalReturnsAsANewIncarnation() {
-    masters.found(3);
+    Replica leader = masters.found(3).replica();
     Node removed = masters.followers().getFirst();
+    Replica removedReplica = removed.replica();
     MasterId before = removed.name();
+    Runnable awaitSeen =
+        () -> await(() -> assertThat(removedReplica.voterSet().findByNode(removed.id)).isEmpty());
+    // Otherwise the other two could finish the change before the removed master hears of it.
+    masters.followers().getLast().onMessage =
+        () -> {
+          if (!leader.voterSet().previous().isEmpty()) {
+            awaitSeen.run();
+          }
+        };
     removed.enter(Role.STORAGE);
-    await(() -> assertThat(removed.replica().voterSet().findByNode(removed.id)).isEmpty());
+    awaitSeen.run();
+    masters.followers().forEach(follower -> follower.onMessage = () -> {});
     removed.stop();
     masters.assertWorking("by-two");
 
