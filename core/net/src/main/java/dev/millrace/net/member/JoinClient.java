@@ -89,6 +89,7 @@ final class JoinClient implements AutoCloseable {
     boolean expired = clock.currentMillis() >= token.expiresMillis();
     long endNanos = clock.nanoTime() + (expired ? 0 : TIMEOUT.toNanos());
     MillraceException last = null;
+    boolean leaderless = false;
     do {
       for (JoinToken.MasterAddress masterAddress : token.masters()) {
         try {
@@ -98,6 +99,7 @@ final class JoinClient implements AutoCloseable {
             throw e;
           }
           last = e;
+          leaderless |= e.code() == ErrorCode.NOT_LEADER;
         }
       }
       Waits.pause("joining", PAUSE);
@@ -114,7 +116,9 @@ final class JoinClient implements AutoCloseable {
                 + token.masters().stream()
                     .map(master -> master.address().toString())
                     .collect(Collectors.joining(", "))
-                + ": the leader is not responding: check that the masters are running and that no firewall blocks these ports",
+                + (leaderless
+                    ? ": its masters have no leader: start those that are stopped, and see 'millrace health' there"
+                    : ": the leader is not responding: check that the masters are running and that no firewall blocks these ports"),
             last);
   }
 

@@ -215,6 +215,15 @@ final class MembershipTest {
   }
 
   @Test
+  @Tag("full")
+  void aJoiningNodeIsToldThatTheMastersHaveNoLeader() {
+    String token = first.token(Role.STORAGE);
+    first.stop().start();
+
+    assertThatThrownBy(() -> lab.home().join(token)).hasMessageContaining("have no leader");
+  }
+
+  @Test
   void aNodeOfAnotherClusterCannotJoin() {
     Node other = lab.home();
     Enrollment.createCluster(
