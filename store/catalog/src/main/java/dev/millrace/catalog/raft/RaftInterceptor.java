@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// - serve its admin and client protocols on that port;
 /// - trust any sender's name;
 /// - let a leader that lacks committed entries overwrite them (see [DivergenceDetector]);
+/// - refuse a vote that an election needs (see [RatisVoting]);
 /// - respond to messages addressed to another server. This matters most: a master that starts over
 ///   with an empty log gets a new voter id but keeps its address, and must not vote or acknowledge
 ///   entries under the old id.
@@ -98,6 +99,10 @@ final class RaftInterceptor implements ServerInterceptor {
   private <Q> boolean deliver(Q message, Consumer<Q> ratis) {
     if (message instanceof RaftProtos.InstallSnapshotRequestProto piece) {
       return deliverPiece(piece, checked -> ratis.accept((Q) checked));
+    }
+    RaftServer.Division started = raft;
+    if (message instanceof RaftProtos.RequestVoteRequestProto && started != null) {
+      RatisVoting.enable(started);
     }
     ratis.accept(message);
     return true;

@@ -151,6 +151,12 @@ final class RaftVoters implements Voters {
       return false;
     }
     requireNoChange(changing.get());
+    // A leader that was elected during a removal keeps replicating to the removed voter, whose log
+    // then no longer shows that it was one. Adding that id would fail inside Ratis, and so would
+    // every later change in this term.
+    if (replica.followers().stream().anyMatch(follower -> follower.id().equals(id))) {
+      return replica.voterSet().ids().contains(id);
+    }
     // Check this leader's log first. If an entry is unreadable, Ratis would add the voter, but
     // could never bring it up to date.
     repairLogAfter(replica.catalog().division().machine().checkpointIndex());
